@@ -32,7 +32,10 @@ final class BillOfMaterials {
   }
 
   /**
-   * Rewrites the bill of materials (BOM) from the third-party list (LIST). The arguments {@code libraries LIST BOM DIRECTORY} check the directory's jars and set their licences. The arguments {@code runtime LIST BOM} add the Java runtime that runs this class, because downloads and container images bundle different runtimes.
+   * Rewrites the bill of materials (BOM) from the third-party list (LIST). The arguments {@code
+   * libraries LIST BOM DIRECTORY} check the directory's jars and set their licences. The arguments
+   * {@code runtime LIST BOM} add the Java runtime that runs this class, because downloads and
+   * container images bundle different runtimes.
    */
   public static void main(String[] arguments) throws IOException {
     boolean isRuntime = arguments[0].equals("runtime");

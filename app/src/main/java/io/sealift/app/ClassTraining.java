@@ -36,7 +36,9 @@ import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * The training run for class data sharing (CDS): it runs everyday commands, so that the JVM can archive the classes they load and later start faster. The commands talk to a fake coordinator and a fake agent in this process. The fake agent refuses every transfer after the TLS handshake.
+ * The training run for class data sharing (CDS): it runs everyday commands, so that the JVM can
+ * archive the classes they load and later start faster. The commands talk to a fake coordinator and
+ * a fake agent in this process. The fake agent refuses every transfer after the TLS handshake.
  */
 final class ClassTraining {
 
@@ -66,7 +68,7 @@ final class ClassTraining {
         serve(
             ServerSocketFactory.getDefault(),
             "200 OK",
-            new SampleResponses("127.0.0.1:1", "")::responseTo)) {
+            new FakeCoordinatorResponses("127.0.0.1:1", "")::responseTo)) {
       COMMANDS.forEach(command -> run(at(coordinator), "", command));
     }
     Path directory = Files.createTempDirectory("sealift-training");
@@ -97,7 +99,7 @@ final class ClassTraining {
             serve(
                 ServerSocketFactory.getDefault(),
                 "200 OK",
-                new SampleResponses(
+                new FakeCoordinatorResponses(
                         "127.0.0.1:" + agent.getLocalPort(),
                         LeafCertificateTrust.sha256(own.certificate()))
                     ::responseTo)) {

@@ -3,12 +3,12 @@ package io.sealift.app;
 import io.sealift.app.doctor.DoctorCommand;
 import io.sealift.app.restore.RestoreCommand;
 import io.sealift.app.run.CoordinatorCommand;
-import io.sealift.app.run.KafkaCommand;
+import io.sealift.app.run.KafkaBrokerCommand;
 import io.sealift.app.run.RegionAgentCommand;
-import io.sealift.app.setup.InitCertificates;
-import io.sealift.app.setup.InitKafka;
+import io.sealift.app.setup.InitCertificatesCommand;
+import io.sealift.app.setup.InitKafkaCommand;
 import io.sealift.app.setup.JoinCommand;
-import io.sealift.app.setup.ServerInit;
+import io.sealift.app.setup.ServerInitCommand;
 import io.sealift.app.trial.DemoCommand;
 import io.sealift.app.trial.UpCommand;
 import io.sealift.cli.CommandGroup;
@@ -68,7 +68,7 @@ public final class Sealift {
     program.add("init", Sealift::init);
     program.add("coordinator", CoordinatorCommand::new);
     program.add("region-agent", RegionAgentCommand::new);
-    program.add("kafka", KafkaCommand::new);
+    program.add("kafka", KafkaBrokerCommand::new);
 
     program.add("doctor", DoctorCommand::new);
     program.add("restore", RestoreCommand::new);
@@ -76,14 +76,14 @@ public final class Sealift {
 
   private static CommandGroup server() {
     CommandGroup server = new CommandGroup("server", "Set up the first site of a cluster.");
-    server.add("init", ServerInit::new);
+    server.add("init", ServerInitCommand::new);
     return server;
   }
 
   private static CommandGroup init() {
     CommandGroup init = new CommandGroup("init", "Create certificates and Kafka topics.");
-    init.add("certificates", () -> new InitCertificates(InstantSource.system()));
-    init.add("kafka", InitKafka::new);
+    init.add("certificates", () -> new InitCertificatesCommand(InstantSource.system()));
+    init.add("kafka", InitKafkaCommand::new);
     return init;
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The entry point of {@code sealift}. It combines the client commands of the {@code cli} module with the commands that set up and run sites.
+ * The entry point of {@code sealift}. It combines the client commands of the {@code cli} module
+ * with the commands that set up and run sites.
  */
 @NullMarked
 package io.sealift.app;

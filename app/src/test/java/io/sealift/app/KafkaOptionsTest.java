@@ -3,7 +3,7 @@ package io.sealift.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.broker.KafkaAdminOptions;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,9 @@ class KafkaOptionsTest {
   @TempDir Path directory;
 
   private static String servers(String... arguments) throws IOException, CommandFailure {
-    return CommandLine.populateCommand(new KafkaOptions(), arguments).kafka().bootstrapServers();
+    return CommandLine.populateCommand(new KafkaAdminOptions(), arguments)
+        .kafka()
+        .bootstrapServers();
   }
 
   private String file(String content) throws IOException {

@@ -3,7 +3,7 @@ package io.sealift.app;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cli.NativeCodeCheck;
+import io.sealift.cli.NativeTempDirectoryCheck;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +29,7 @@ class NativeCodeCheckTest {
   private int run(Path temporary, String line) {
     CommandLine program = Sealift.program(Map.of(), InputStream.nullInputStream());
     program.setErr(new PrintWriter(errors));
-    program.setExecutionStrategy(new NativeCodeCheck(temporary, parsed -> STARTED));
+    program.setExecutionStrategy(new NativeTempDirectoryCheck(temporary, parsed -> STARTED));
     return program.execute(line.split(" ", -1));
   }
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingBackupCopy;
 import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.cli.CliRun;
-import io.sealift.coordinator.backup.SavedKeyRings;
+import io.sealift.coordinator.backup.KeyRingBackupBundler;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
@@ -99,16 +99,16 @@ class RestoreCommandTest {
 
   private Path backUp(Map<String, BackupContents> others) throws IOException {
     byte[] ring =
-        KeyRingCopy.read(KeyRingLocation.in(keys))
+        KeyRingBackupCopy.read(KeyRingLocation.in(keys))
             .sealTo(SavedHeadOffice.KEY.publicHalf(), Instant.now());
     Map<String, BackupContents> parts = new HashMap<>(others);
-    parts.put("key-ring-south", new BackupContents(Map.of(SavedKeyRings.CURRENT, ring)));
+    parts.put("key-ring-south", new BackupContents(Map.of(KeyRingBackupBundler.CURRENT, ring)));
     return SavedHeadOffice.write(home.resolve("backups"), parts);
   }
 
   @Test
   void aLostKeyRingComesBackOnlyWithTheRecoveryKey() throws Exception {
-    KeyRingCopy ring = KeyRingCopy.read(KeyRingLocation.in(keys));
+    KeyRingBackupCopy ring = KeyRingBackupCopy.read(KeyRingLocation.in(keys));
     String password = Files.readString(keys.resolve("password")).strip();
     backUp(Map.of());
     Directories.delete(keys);
@@ -119,7 +119,7 @@ class RestoreCommandTest {
     assertThat(keys).doesNotExist();
 
     assertThat(restore().exitCode()).isZero();
-    assertThat(KeyRingCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(ring.keys());
+    assertThat(KeyRingBackupCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(ring.keys());
     assertThat(restore().out().lines().skip(1))
         .containsExactly(
             "key-ring-south: the backup has nothing that it lacks; sealift status shows whether"
@@ -138,13 +138,13 @@ class RestoreCommandTest {
   void anotherKeyRingIsNotReplaced() throws Exception {
     backUp(Map.of());
     createRing();
-    KeyRingCopy other = KeyRingCopy.read(KeyRingLocation.in(keys));
+    KeyRingBackupCopy other = KeyRingBackupCopy.read(KeyRingLocation.in(keys));
 
     CliRun restore = restore();
 
     assertThat(restore.exitCode()).isEqualTo(4);
     assertThat(restore.err()).contains("there is another key ring");
-    assertThat(KeyRingCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(other.keys());
+    assertThat(KeyRingBackupCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(other.keys());
   }
 
   @Test

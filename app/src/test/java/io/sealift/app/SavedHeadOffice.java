@@ -1,11 +1,11 @@
 package io.sealift.app;
 
-import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.BackupParts;
 import io.sealift.operations.backup.BackupSigner;
+import io.sealift.operations.backup.HeadOfficeBackupParts;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.StrictJson;
@@ -30,9 +30,10 @@ final class SavedHeadOffice {
       throws IOException {
     Map<String, BackupContents> all = new HashMap<>(parts);
     all.put(
-        HeadOfficeBackup.PART,
+        HeadOfficeBackupSource.PART,
         new BackupContents(
-            Map.of(HeadOfficeBackup.RECOVERY, StrictJson.bytes(PublicRecoveryKeyFile.of(KEY)))));
+            Map.of(
+                HeadOfficeBackupSource.RECOVERY, StrictJson.bytes(PublicRecoveryKeyFile.of(KEY)))));
     var label = new SealedBackup.Label(Optional.empty(), "begun-1", "0".repeat(32), Instant.now());
     BackupDirectory backups = new BackupDirectory(directory);
     backups.write(
@@ -42,7 +43,7 @@ final class SavedHeadOffice {
                 label,
                 KEY.publicHalf(),
                 signer,
-                plain -> new BackupParts(all).writeTo(plain, journal -> {})),
+                plain -> new HeadOfficeBackupParts(all).writeTo(plain, journal -> {})),
         label.at());
     return backups.files().get(0);
   }

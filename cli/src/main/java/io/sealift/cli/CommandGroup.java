@@ -26,7 +26,8 @@ public final class CommandGroup {
   /**
    * Adds a subcommand: a group, or an object that picocli takes as a command.
    *
-   * @param description the subcommand's help text; needed only if its class implements several commands, and so has no help text in its annotation
+   * @param description the subcommand's help text; needed only if its class implements several
+   *     commands, and so has no help text in its annotation
    */
   public void add(String command, Supplier<?> create, String... description) {
     commands.put(command, new Entry(create, List.of(description)));

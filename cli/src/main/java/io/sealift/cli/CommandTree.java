@@ -6,39 +6,39 @@ import static io.sealift.protocol.api.AccountApi.TEST_WEBHOOK;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.cli.command.Subcommand;
-import io.sealift.cli.command.account.AccessKeyAction;
-import io.sealift.cli.command.account.AccessKeyCreate;
-import io.sealift.cli.command.account.AccessKeyRotate;
-import io.sealift.cli.command.account.AccountCreate;
-import io.sealift.cli.command.account.AccountList;
-import io.sealift.cli.command.account.AccountQuota;
-import io.sealift.cli.command.account.NotifyAction;
-import io.sealift.cli.command.account.NotifyAdd;
-import io.sealift.cli.command.account.ResourceGroupCreate;
-import io.sealift.cli.command.account.ResourceGroupDelete;
-import io.sealift.cli.command.backup.BackupCheck;
-import io.sealift.cli.command.backup.BackupCreate;
-import io.sealift.cli.command.backup.BackupNewKey;
-import io.sealift.cli.command.catalog.ListDefinition;
-import io.sealift.cli.command.copy.RequestSign;
+import io.sealift.cli.command.account.AccessKeyChangeCommand;
+import io.sealift.cli.command.account.AccessKeyCreateCommand;
+import io.sealift.cli.command.account.AccessKeyRotateCommand;
+import io.sealift.cli.command.account.AccountCreateCommand;
+import io.sealift.cli.command.account.AccountListCommand;
+import io.sealift.cli.command.account.AccountQuotaCommand;
+import io.sealift.cli.command.account.NotifyAddCommand;
+import io.sealift.cli.command.account.NotifyTestOrRemoveCommand;
+import io.sealift.cli.command.account.ResourceGroupCreateCommand;
+import io.sealift.cli.command.account.ResourceGroupDeleteCommand;
+import io.sealift.cli.command.backup.BackupCheckCommand;
+import io.sealift.cli.command.backup.BackupCreateCommand;
+import io.sealift.cli.command.backup.BackupNewKeyCommand;
+import io.sealift.cli.command.catalog.ListCommandDefinition;
+import io.sealift.cli.command.copy.RequestSignCommand;
 import io.sealift.cli.command.recovery.AcceptKeyRingCommand;
 import io.sealift.cli.command.recovery.AcceptStoreCommand;
 import io.sealift.cli.command.recovery.ConfirmRestoreCommand;
 import io.sealift.cli.command.recovery.RebuildCommand;
-import io.sealift.cli.command.region.RegionAdd;
-import io.sealift.cli.command.region.RegionLogs;
-import io.sealift.cli.command.region.RegionRemove;
-import io.sealift.cli.command.region.RegionSet;
+import io.sealift.cli.command.region.RegionAddCommand;
+import io.sealift.cli.command.region.RegionLogsCommand;
+import io.sealift.cli.command.region.RegionRemoveCommand;
+import io.sealift.cli.command.region.RegionSetCommand;
 import io.sealift.cli.context.ConsoleCommand;
-import io.sealift.cli.context.ContextAction;
-import io.sealift.cli.context.ContextList;
+import io.sealift.cli.context.ContextChangeCommand;
+import io.sealift.cli.context.ContextListCommand;
 import io.sealift.cli.context.LoginCommand;
 import io.sealift.cli.context.StatusCommand;
 import io.sealift.cli.help.CommandHelp;
 import io.sealift.cli.help.CompletionCommand;
 import io.sealift.cli.help.HelpCommand;
 import io.sealift.cli.help.VersionCommand;
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.Remedy;
@@ -54,14 +54,23 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Builds the picocli tree of all {@code sealift} commands. A run creates only the commands that it needs. */
+/**
+ * Builds the picocli tree of all {@code sealift} commands. A run creates only the commands that it
+ * needs.
+ */
 public final class CommandTree {
   private static final String PROGRAM = "sealift";
 
-  /** The environment variable with the name or path by which the user has started the program. Suggested command lines begin with it. */
+  /**
+   * The environment variable with the name or path by which the user has started the program.
+   * Suggested command lines begin with it.
+   */
   private static final String CALLED_AS = "SEALIFT_COMMAND";
 
-  /** The environment variable with help text for the extra commands that the launcher script offers in a source checkout. */
+  /**
+   * The environment variable with help text for the extra commands that the launcher script offers
+   * in a source checkout.
+   */
   private static final String SOURCE_COMMANDS = "SEALIFT_SOURCE_COMMANDS";
 
   /** Commands that describe other commands, and so need the whole tree. */
@@ -94,7 +103,10 @@ public final class CommandTree {
     this(environment, input, siteCommands, SnapshotGeometry::ofSize);
   }
 
-  /** Creates the tree with a custom function from a disk's size to its block and segment sizes. Tests use small blocks, so that a small file has several segments. */
+  /**
+   * Creates the tree with a custom function from a disk's size to its block and segment sizes.
+   * Tests use small blocks, so that a small file has several segments.
+   */
   CommandTree(
       Map<String, String> environment,
       InputStream input,
@@ -122,14 +134,16 @@ public final class CommandTree {
     addAccountOptions(root);
     CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
     CommandErrorHandler failures = new CommandErrorHandler();
-    // Disable picocli's argument files: a shell wildcard that matches a file named @x could inject options.
+    // Disable picocli's argument files: a shell wildcard that matches a file named @x could inject
+    // options.
     root.setExpandAtFiles(false);
     root.setExecutionExceptionHandler(failures);
     root.setParameterExceptionHandler(failures);
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.registerConverter(Path.class, new PathConverter());
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    NativeCodeCheck checked = new NativeCodeCheck(temporary, new OutputErrorCheck());
+    NativeTempDirectoryCheck checked =
+        new NativeTempDirectoryCheck(temporary, new StdoutWriteErrorCheck());
     root.setExecutionStrategy(
         parsed ->
             CommandErrorHandler.refusesLogin(root, parsed.originalArgs())
@@ -140,7 +154,7 @@ public final class CommandTree {
 
   private static void addAccountOptions(CommandLine tree) {
     CommandSpec command = tree.getCommandSpec();
-    if (CommandHints.takesAccount(command) && command.findOption(Remedy.ACCOUNT) == null) {
+    if (CommandHintFormatter.takesAccount(command) && command.findOption(Remedy.ACCOUNT) == null) {
       command.addOption(
           OptionSpec.builder(Remedy.ACCOUNT)
               .type(String.class)
@@ -169,7 +183,9 @@ public final class CommandTree {
     program.add("region", this::region);
     program.add(
         "agent",
-        () -> listGroup("agent", "Show the agents.", ListDefinition.agents(), "List the agents."));
+        () ->
+            listGroup(
+                "agent", "Show the agents.", ListCommandDefinition.agents(), "List the agents."));
     program.add("account", this::account);
     program.add("notify", this::notifications);
     program.add("resource-group", this::resourceGroup);
@@ -186,9 +202,9 @@ public final class CommandTree {
 
   private CommandGroup context() {
     CommandGroup context = new CommandGroup("context", "List, choose and delete saved clusters.");
-    context.add("list", ContextList::new);
-    context.add("use", ContextAction.Use::new);
-    context.add("delete", ContextAction.Delete::new);
+    context.add("list", ContextListCommand::new);
+    context.add("use", ContextChangeCommand.Use::new);
+    context.add("delete", ContextChangeCommand.Delete::new);
     return context;
   }
 
@@ -197,12 +213,12 @@ public final class CommandTree {
         listGroup(
             "region",
             "Show and change the regions.",
-            ListDefinition.regions(),
+            ListCommandDefinition.regions(),
             "List the regions.");
-    region.add("add", RegionAdd::new);
-    region.add("remove", RegionRemove::new);
-    region.add("set", RegionSet::new);
-    region.add("logs", RegionLogs::new);
+    region.add("add", RegionAddCommand::new);
+    region.add("remove", RegionRemoveCommand::new);
+    region.add("set", RegionSetCommand::new);
+    region.add("logs", RegionLogsCommand::new);
     region.add("accept-store", AcceptStoreCommand::new);
     region.add("accept-key-ring", AcceptKeyRingCommand::new);
     return region;
@@ -211,58 +227,69 @@ public final class CommandTree {
   private CommandGroup backup() {
     CommandGroup backup =
         new CommandGroup("backup", "Check the automatic backups, and manage the recovery key.");
-    backup.add("check", BackupCheck::new);
-    backup.add("create", BackupCreate::new);
-    backup.add("new-key", BackupNewKey::new);
+    backup.add("check", BackupCheckCommand::new);
+    backup.add("create", BackupCreateCommand::new);
+    backup.add("new-key", BackupNewKeyCommand::new);
     return backup;
   }
 
   private CommandGroup request() {
     CommandGroup request = new CommandGroup("request", "Sign copy requests for Kafka.");
-    request.add("sign", () -> new RequestSign(InstantSource.system()));
+    request.add("sign", () -> new RequestSignCommand(InstantSource.system()));
     return request;
   }
 
   private CommandGroup account() {
     CommandGroup account = new CommandGroup("account", "Manage accounts and their access keys.");
-    account.add("create", AccountCreate::new);
-    account.add("list", AccountList::new);
+    account.add("create", AccountCreateCommand::new);
+    account.add("list", AccountListCommand::new);
     account.add(
         "usage",
         ResourceCommandGroups::usage,
         "Show stored bytes and quotas. Administrators see all accounts.");
-    account.add("quota", AccountQuota::new);
-    account.add("key-create", AccessKeyCreate::new);
-    account.add("key-rotate", AccessKeyRotate::new);
-    account.add("key-enable", AccessKeyAction.Enable::new);
-    account.add("key-disable", AccessKeyAction.Disable::new);
-    account.add("key-delete", AccessKeyAction.Delete::new);
+    account.add("quota", AccountQuotaCommand::new);
+    account.add("key-create", AccessKeyCreateCommand::new);
+    account.add("key-rotate", AccessKeyRotateCommand::new);
+    account.add("key-enable", AccessKeyChangeCommand.Enable::new);
+    account.add("key-disable", AccessKeyChangeCommand.Disable::new);
+    account.add("key-delete", AccessKeyChangeCommand.Delete::new);
     return account;
   }
 
   private CommandGroup notifications() {
     CommandGroup notify =
-        listGroup("notify", "Get messages in a chat.", ListDefinition.webhooks(), "List the URLs.");
-    notify.add("add", NotifyAdd::new);
-    notify.add("test", () -> new NotifyAction(TEST_WEBHOOK, "reached"), "Send a test message.");
-    notify.add("remove", () -> new NotifyAction(REMOVE_WEBHOOK, "removed"), "Remove a URL.");
+        listGroup(
+            "notify",
+            "Get messages in a chat.",
+            ListCommandDefinition.webhooks(),
+            "List the URLs.");
+    notify.add("add", NotifyAddCommand::new);
+    notify.add(
+        "test",
+        () -> new NotifyTestOrRemoveCommand(TEST_WEBHOOK, "reached"),
+        "Send a test message.");
+    notify.add(
+        "remove", () -> new NotifyTestOrRemoveCommand(REMOVE_WEBHOOK, "removed"), "Remove a URL.");
     return notify;
   }
 
   private CommandGroup resourceGroup() {
     CommandGroup resourceGroup =
         new CommandGroup("resource-group", "Group images, snapshots and keys.");
-    resourceGroup.add("create", ResourceGroupCreate::new);
+    resourceGroup.add("create", ResourceGroupCreateCommand::new);
     resourceGroup.add(
         "list",
-        () -> ResourceCommandGroups.list(ListDefinition.resourceGroups()),
+        () -> ResourceCommandGroups.list(ListCommandDefinition.resourceGroups()),
         "List resource groups.");
-    resourceGroup.add("delete", ResourceGroupDelete::new);
+    resourceGroup.add("delete", ResourceGroupDeleteCommand::new);
     return resourceGroup;
   }
 
   private CommandGroup listGroup(
-      String name, String description, ListDefinition<?, ?> listing, String listDescription) {
+      String name,
+      String description,
+      ListCommandDefinition<?, ?> listing,
+      String listDescription) {
     CommandGroup group = new CommandGroup(name, description);
     group.add("list", () -> ResourceCommandGroups.list(listing), listDescription);
     return group;

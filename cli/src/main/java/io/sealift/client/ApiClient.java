@@ -76,8 +76,8 @@ public final class ApiClient {
   }
 
   /**
-   * Creates an interactive client. Until a coordinator has answered once, a call ends within
-   * 4 seconds with {@link NoCoordinatorException}.
+   * Creates an interactive client. Until a coordinator has answered once, a call ends within 4
+   * seconds with {@link NoCoordinatorException}.
    *
    * @param notes receives a line when the coordinator goes away, and one when it is back
    */

@@ -13,7 +13,7 @@ import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.WeeklyHours;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TextSanitizer;
 import java.io.IOException;
@@ -59,14 +59,15 @@ public final class ApiJson {
   private ApiJson() {}
 
   /**
-   * Decodes a record. The exception names a field that is missing or has a wrong value. 
- * @throws NewerReleaseException if the JSON needs a newer release of Sealift
+   * Decodes a record. The exception names a field that is missing or has a wrong value.
+   *
+   * @throws NewerReleaseException if the JSON needs a newer release of Sealift
    */
   public static <T> T decode(byte[] json, Class<T> type) throws IOException {
     try {
       JsonNode tree = StrictJson.mapper().readTree(json);
-      if (tree.has(PeerJson.NEEDS_RELEASE)) {
-        PeerJson.requireRelease(json);
+      if (tree.has(ForwardCompatibleJson.NEEDS_RELEASE)) {
+        ForwardCompatibleJson.requireRelease(json);
       }
       return type.cast(decode(tree, type, "the top level"));
     } catch (JsonProcessingException e) {
@@ -145,7 +146,8 @@ public final class ApiJson {
       if (raw != Refusal.class) {
         throw e;
       }
-      // Replace a refusal that only a newer release can decode with a generic refusal, so that the rest of the site's image list stays readable.
+      // Replace a refusal that only a newer release can decode with a generic refusal, so that the
+      // rest of the site's image list stays readable.
       return Refusal.of(
           RefusalReason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
     } catch (IllegalArgumentException | DateTimeException e) {
@@ -177,7 +179,10 @@ public final class ApiJson {
     return record;
   }
 
-  /** Converts a JSON boolean, number or string to {@code type}. Returns null if the types do not match. */
+  /**
+   * Converts a JSON boolean, number or string to {@code type}. Returns null if the types do not
+   * match.
+   */
   private static @Nullable Object scalar(JsonNode json, Class<?> type)
       throws NewerReleaseException {
     if (type == boolean.class || type == Boolean.class) {
@@ -226,7 +231,8 @@ public final class ApiJson {
   }
 
   /**
-   * Returns the JSON of a record, a map or a list. Empty optional values are left out. For a record that this class has decoded, returns the original JSON tree, which the caller must not modify.
+   * Returns the JSON of a record, a map or a list. Empty optional values are left out. For a record
+   * that this class has decoded, returns the original JSON tree, which the caller must not modify.
    */
   public static JsonNode tree(Object value) {
     JsonNode original = value instanceof JsonNode json ? json : ORIGINALS.get(value);
@@ -280,7 +286,10 @@ public final class ApiJson {
     return tree(value).toPrettyString() + "\n";
   }
 
-  /** Returns the fields of a flat record or map as strings. For a decoded record, this includes JSON fields that the record does not declare. */
+  /**
+   * Returns the fields of a flat record or map as strings. For a decoded record, this includes JSON
+   * fields that the record does not declare.
+   */
   public static Map<String, String> texts(Object value) {
     Map<String, String> texts = new TreeMap<>();
     tree(value).forEachEntry((name, field) -> texts.put(name, field.asText()));

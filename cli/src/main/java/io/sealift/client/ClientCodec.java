@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  * @param <T> the record in the file
  */
 public record ClientCodec<T extends Record>(Class<T> type) implements StateFile.Codec<T> {
-  /** Returns a state file that uses this codec. Reading it throws {@link UpgradeNeededException} if its content needs a newer release. */
+  /**
+   * Returns a state file that uses this codec. Reading it throws {@link UpgradeNeededException} if
+   * its content needs a newer release.
+   */
   public static <T extends Record> StateFile<T> file(Path path, Class<T> type) {
     return StateFile.of(path, new ClientCodec<>(type));
   }

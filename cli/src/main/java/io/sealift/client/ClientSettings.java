@@ -21,7 +21,8 @@ import javax.net.ssl.SSLContext;
  * The address of a cluster and the access key that signs its requests. {@link ClusterFinder} finds
  * them.
  *
- * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; if empty, the system's trust store is used
+ * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; if empty, the
+ *     system's trust store is used
  * @param certificates the trusted authorities that came with a login, in place of a file
  * @param account the account that an administrator impersonates, if any
  */
@@ -31,7 +32,9 @@ public record ClientSettings(
     Optional<Path> authorities,
     List<X509Certificate> certificates,
     Optional<String> account) {
-  /** Marks a {@code SEALIFT_CA} value that holds Base64-encoded certificates instead of a file path. */
+  /**
+   * Marks a {@code SEALIFT_CA} value that holds Base64-encoded certificates instead of a file path.
+   */
   private static final String INLINE = "base64:";
 
   /**
@@ -63,10 +66,16 @@ public record ClientSettings(
   /** Environment: the directory of a cluster of {@code sealift up}. */
   public static final String DIRECTORY = "SEALIFT_DIR";
 
-  /** The variable with the web console's URL for a local trial cluster. The URL is plain HTTP, so that browsers show no certificate warning. */
+  /**
+   * The variable with the web console's URL for a local trial cluster. The URL is plain HTTP, so
+   * that browsers show no certificate warning.
+   */
   public static final String CONSOLE = "SEALIFT_CONSOLE";
 
-  /** The name of the file in which {@code sealift up} saves its local trial cluster's address and access key. */
+  /**
+   * The name of the file in which {@code sealift up} saves its local trial cluster's address and
+   * access key.
+   */
   public static final String FILE = "client.env";
 
   /** Settings for an HTTP endpoint, or an HTTPS endpoint that the machine trusts. */
@@ -116,7 +125,9 @@ public record ClientSettings(
     return authorities.isPresent() || !certificates.isEmpty();
   }
 
-  /** Returns the trusted CA certificates: from the PEM file if one is set, otherwise from the login. */
+  /**
+   * Returns the trusted CA certificates: from the PEM file if one is set, otherwise from the login.
+   */
   public List<X509Certificate> trusted() throws IOException {
     return authorities.isPresent() ? Pem.certificates(authorities.get()) : certificates;
   }
@@ -199,7 +210,10 @@ public record ClientSettings(
     return new ClientSettings(endpoint, accessKey, authorities, certificates, owner);
   }
 
-  /** Returns the query parameters {@code own}, plus the impersonated {@code account} if the path accepts that parameter. */
+  /**
+   * Returns the query parameters {@code own}, plus the impersonated {@code account} if the path
+   * accepts that parameter.
+   */
   List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);
     if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) {

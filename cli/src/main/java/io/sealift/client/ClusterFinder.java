@@ -29,7 +29,9 @@ import java.util.stream.Stream;
  *   <li>the current saved context.
  * </ol>
  *
- * <p>Unless an option names the cluster, {@code SEALIFT_*} variables override individual settings. Combining them with {@code SEALIFT_LOGIN} is an error, because a forgotten variable would silently change the identity or the cluster.
+ * <p>Unless an option names the cluster, {@code SEALIFT_*} variables override individual settings.
+ * Combining them with {@code SEALIFT_LOGIN} is an error, because a forgotten variable would
+ * silently change the identity or the cluster.
  */
 public final class ClusterFinder {
 
@@ -51,7 +53,10 @@ public final class ClusterFinder {
     this(environment, note -> {});
   }
 
-  /** Creates a finder that reports to {@code notes} when it waits for a local cluster to start, or ignores {@code SEALIFT_LOGIN}. */
+  /**
+   * Creates a finder that reports to {@code notes} when it waits for a local cluster to start, or
+   * ignores {@code SEALIFT_LOGIN}.
+   */
   public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
     this.environment = Map.copyOf(environment);
     this.notes = notes;
@@ -67,7 +72,7 @@ public final class ClusterFinder {
    */
   public record Cluster(
       ClientSettings settings,
-      ClusterSource source,
+      ClusterSettingsSource source,
       URI console,
       Optional<Path> trial,
       BooleanSupplier isStopped) {}
@@ -77,8 +82,10 @@ public final class ClusterFinder {
    * a trial cluster.
    */
   private record Variables(
-      Map<String, String> values, Optional<ClusterSource> source, Optional<Path> directory) {
-    Variables(Map<String, String> values, Optional<ClusterSource> source) {
+      Map<String, String> values,
+      Optional<ClusterSettingsSource> source,
+      Optional<Path> directory) {
+    Variables(Map<String, String> values, Optional<ClusterSettingsSource> source) {
       this(values, source, Optional.empty());
     }
   }
@@ -147,7 +154,8 @@ public final class ClusterFinder {
       }
       return named;
     }
-    // Treat an empty SEALIFT_LOGIN as set, and so as an error: a script that failed to obtain its login must not fall back to the saved administrator login.
+    // Treat an empty SEALIFT_LOGIN as set, and so as an error: a script that failed to obtain its
+    // login must not fall back to the saved administrator login.
     String login = environment.get(ClientSettings.LOGIN);
     if (login != null) {
       return ofLogin(login);
@@ -179,7 +187,8 @@ public final class ClusterFinder {
     }
     values.putIfAbsent(
         ClientSettings.AUTHORITIES, environment.getOrDefault(ClientSettings.AUTHORITIES, ""));
-    return new Variables(values, Optional.of(new ClusterSource.Environment(ClientSettings.LOGIN)));
+    return new Variables(
+        values, Optional.of(new ClusterSettingsSource.Environment(ClientSettings.LOGIN)));
   }
 
   /** The directory that {@code SEALIFT_DIR} names. An empty value names none. */
@@ -207,7 +216,8 @@ public final class ClusterFinder {
     }
     if (!environment.getOrDefault(ClientSettings.ENDPOINT, "").isBlank()) {
       return new Variables(
-          new HashMap<>(), Optional.of(new ClusterSource.Environment(ClientSettings.ENDPOINT)));
+          new HashMap<>(),
+          Optional.of(new ClusterSettingsSource.Environment(ClientSettings.ENDPOINT)));
     }
 
     SavedContexts contexts = SavedContexts.of(environment);
@@ -217,7 +227,8 @@ public final class ClusterFinder {
   }
 
   /**
-   * Reads the settings of a saved login (context). Even for a local trial cluster, it uses the saved address and key, so that files in that cluster's directory cannot redirect commands.
+   * Reads the settings of a saved login (context). Even for a local trial cluster, it uses the
+   * saved address and key, so that files in that cluster's directory cannot redirect commands.
    */
   private Variables ofContext(String name, SavedContexts contexts)
       throws CommandFailure, InterruptedException {
@@ -235,7 +246,7 @@ public final class ClusterFinder {
       }
     }
     return new Variables(
-        new HashMap<>(variables), Optional.of(new ClusterSource.Context(name)), trial);
+        new HashMap<>(variables), Optional.of(new ClusterSettingsSource.Context(name)), trial);
   }
 
   private void awaitStart(Path directory) throws InterruptedException, CommandFailure {
@@ -269,7 +280,7 @@ public final class ClusterFinder {
       }
       return new Variables(
           read(Files.readString(file)),
-          Optional.of(new ClusterSource.Directory(directory)),
+          Optional.of(new ClusterSettingsSource.Directory(directory)),
           Optional.of(directory));
     } catch (IOException e) {
       if (Files.isDirectory(directory.resolve("regions"))) {

@@ -39,14 +39,16 @@ public final class ClusterStatusLock implements Closeable {
   }
 
   /**
-   * Returns the lock that a local cluster holds while it listens on this port. While the lock is free, another local user could
-   * be listening there.
+   * Returns the lock that a local cluster holds while it listens on this port. While the lock is
+   * free, another local user could be listening there.
    */
   public static ClusterStatusLock listening(Path directory, int port) {
     return new ClusterStatusLock(directory.resolve("port.lock"), port);
   }
 
-  /** Takes the file lock until {@link #close}. A failure is only logged, so the cluster still runs. */
+  /**
+   * Takes the file lock until {@link #close}. A failure is only logged, so the cluster still runs.
+   */
   public ClusterStatusLock set() {
     synchronized (OWN) {
       try {

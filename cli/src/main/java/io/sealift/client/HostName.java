@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Reads this machine's host name from the kernel. {@code InetAddress.getLocalHost()} needs a name service, which a container may lack. */
+/**
+ * Reads this machine's host name from the kernel. {@code InetAddress.getLocalHost()} needs a name
+ * service, which a container may lack.
+ */
 public final class HostName {
   private static final Path FILE = Path.of("/proc/sys/kernel/hostname");
 

@@ -26,7 +26,8 @@ public final class ImageNames {
 
   /** The name of an image's versions: {@code web}, or {@code ACCOUNT/web} if it is shared. */
   public static String name(ImageJson image) {
-    // Prefix the owner if the image belongs to another account. An empty key name shows that, because only the owner sees the key.
+    // Prefix the owner if the image belongs to another account. An empty key name shows that,
+    // because only the owner sees the key.
     return (image.keyName().isEmpty() ? image.owner() + "/" : "") + image.name();
   }
 }

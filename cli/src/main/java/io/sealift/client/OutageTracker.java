@@ -65,7 +65,10 @@ final class OutageTracker {
     return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
   }
 
-  /** Whether less than half of the timeout for first reaching the coordinator has passed, so that a retry still fits. */
+  /**
+   * Whether less than half of the timeout for first reaching the coordinator has passed, so that a
+   * retry still fits.
+   */
   boolean isEarly() {
     return age().multipliedBy(2).compareTo(FIRST_CONTACT) < 0;
   }

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An error response from a coordinator or a site's agent, with its stable error code and its message for users.
+ * An error response from a coordinator or a site's agent, with its stable error code and its
+ * message for users.
  */
 public final class RestFailure extends IOException implements FailureWithRemedy {
   private static final int FIRST_SERVER_ERROR = 500;
@@ -30,7 +31,9 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
     this.error = Optional.of(error);
   }
 
-  /** Creates a failure for a response without Sealift's error JSON, such as a proxy's error page. */
+  /**
+   * Creates a failure for a response without Sealift's error JSON, such as a proxy's error page.
+   */
   RestFailure(int status, String message) {
     super(message);
     this.status = status;
@@ -49,7 +52,8 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Wraps an agent's error as untrusted text. Drops the command that the agent suggests as a fix, because users paste such commands into a shell.
+   * Wraps an agent's error as untrusted text. Drops the command that the agent suggests as a fix,
+   * because users paste such commands into a shell.
    */
   public static RestFailure ofAgent(int status, ErrorJson error) {
     UntrustedText words = new UntrustedText(error.text().orElse(error.message()));
@@ -57,7 +61,8 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Returns a copy of this error with {@code words} appended to its message. Used when a site has refused a request, and the fallback to a coordinator has failed with {@code cause}.
+   * Returns a copy of this error with {@code words} appended to its message. Used when a site has
+   * refused a request, and the fallback to a coordinator has failed with {@code cause}.
    */
   public RestFailure withAppendedReason(String words, IOException cause) {
     RestFailure failure = reworded(status, error.orElseThrow(), reason() + words, remedy());
@@ -140,7 +145,9 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Whether the coordinator rejected the request definitively, so that retrying cannot help. False for proxy errors, rate limiting, access suspended after a restore, clock skew and a reused nonce.
+   * Whether the coordinator rejected the request definitively, so that retrying cannot help. False
+   * for proxy errors, rate limiting, access suspended after a restore, clock skew and a reused
+   * nonce.
    */
   public boolean isFinalRefusal() {
     return isClientError()
@@ -150,13 +157,16 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Whether the exception is a definitive rejection by the coordinator, so that retrying cannot help.
+   * Whether the exception is a definitive rejection by the coordinator, so that retrying cannot
+   * help.
    */
   public static boolean isFinalRefusal(IOException problem) {
     return problem instanceof RestFailure refusal && refusal.isFinalRefusal();
   }
 
-  /** Returns the error text, without the name of the offending field and without the suggested fix. */
+  /**
+   * Returns the error text, without the name of the offending field and without the suggested fix.
+   */
   @Override
   public String reason() {
     return error.flatMap(ErrorJson::text).orElse(String.valueOf(getMessage()));

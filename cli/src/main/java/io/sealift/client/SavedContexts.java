@@ -131,7 +131,10 @@ public final class SavedContexts {
         .map(saved -> saved.get(ClientSettings.ACCESS_KEY_ID));
   }
 
-  /** Returns {@code settings} with its access key replaced by the key saved for the address {@code savedFor}, if there is such a key. */
+  /**
+   * Returns {@code settings} with its access key replaced by the key saved for the address {@code
+   * savedFor}, if there is such a key.
+   */
   public ClientSettings withSavedKey(ClientSettings settings, URI savedFor) {
     String name = nameFor(new ClientSettings(savedFor, settings.accessKey(), Optional.empty()));
     Map<String, String> saved = contexts.getOrDefault(name, Map.of());
@@ -165,7 +168,8 @@ public final class SavedContexts {
   }
 
   /**
-   * Saves variables in the context of the local trial cluster in {@code directory}, and makes that context current. A new context may reuse the name of a deleted trial cluster.
+   * Saves variables in the context of the local trial cluster in {@code directory}, and makes that
+   * context current. A new context may reuse the name of a deleted trial cluster.
    *
    * @return the context's name
    * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set

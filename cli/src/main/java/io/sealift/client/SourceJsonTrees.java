@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A weak identity map from each decoded record to the JSON tree that it came from. {@code WeakHashMap} does not fit,
- * because equal records can come from different JSON. Safe for use by many threads.
+ * A weak identity map from each decoded record to the JSON tree that it came from. {@code
+ * WeakHashMap} does not fit, because equal records can come from different JSON. Safe for use by
+ * many threads.
  */
 final class SourceJsonTrees {
   private final Map<Key, JsonNode> trees = new ConcurrentHashMap<>();

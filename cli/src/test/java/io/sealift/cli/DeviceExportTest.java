@@ -3,7 +3,7 @@ package io.sealift.cli;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.client.disk.OutputDevice;
+import io.sealift.client.disk.BlockDeviceWriter;
 import io.sealift.client.disk.RunningVm;
 import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
@@ -115,7 +115,7 @@ class DeviceExportTest extends WithTransfers {
 
   @Test
   void noVmStartsDuringAnExport() throws Exception {
-    try (OutputDevice held = OutputDevice.open(volume)) {
+    try (BlockDeviceWriter held = BlockDeviceWriter.open(volume)) {
       assertThat(shell("qemu-io -V && ! qemu-io -f raw -c quit volume")).contains("Failed to lock");
     }
   }

@@ -12,8 +12,8 @@ import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
-import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.blocks.transfer.SegmentSender;
@@ -30,7 +30,7 @@ import io.sealift.protocol.message.BlockBitmap;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SegmentTransfer;
+import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.schedule.MonotonicClock;
@@ -138,7 +138,7 @@ final class FakeAgent implements AutoCloseable {
     server.start();
     blockPort.setExecutor(threads);
     blockPort.createContext("/v1/", this::carry);
-    blockPort.createContext(ReadRequest.PREFIX, this::read);
+    blockPort.createContext(BlockReadRequest.PREFIX, this::read);
     blockPort.start();
     coordinator.agentsListenAt(port);
   }
@@ -171,15 +171,18 @@ final class FakeAgent implements AutoCloseable {
       return;
     }
     try (exchange) {
-      SegmentTransfer.Start start =
-          StrictJson.mapper().readValue(exchange.getRequestBody(), SegmentTransfer.Start.class);
+      SegmentTransferHandshake.Start start =
+          StrictJson.mapper()
+              .readValue(exchange.getRequestBody(), SegmentTransferHandshake.Start.class);
 
       String id = "transfer-" + announced.incrementAndGet();
       expected.put(
           "Sealift-Transfer " + id,
           new Expected(ticket.get(), start.key(), start.transfer().orElse(TransferMode.FULL)));
       Endpoint blocks = new Endpoint("127.0.0.1", blockPort.getAddress().getPort());
-      json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(blocks, id)));
+      json(
+          exchange,
+          StrictJson.mapper().writeValueAsString(new SegmentTransferHandshake.Ready(blocks, id)));
     }
   }
 
@@ -203,8 +206,8 @@ final class FakeAgent implements AutoCloseable {
   }
 
   private void read(HttpExchange exchange) throws IOException {
-    ReadRequest request =
-        ReadRequest.parse(
+    BlockReadRequest request =
+        BlockReadRequest.parse(
                 exchange.getRequestURI().getPath(),
                 exchange.getRequestHeaders().getFirst(BlockBitmap.HEADER))
             .orElseThrow();
@@ -384,7 +387,9 @@ final class FakeAgent implements AutoCloseable {
       }
       String list =
           Base64.getEncoder().encodeToString(new DiskHashes(disk.geometry(), all).encode());
-      json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.SegmentList(list)));
+      json(
+          exchange,
+          StrictJson.mapper().writeValueAsString(new SegmentTransferHandshake.SegmentList(list)));
     } catch (FailureException e) {
       throw new IOException(e);
     }

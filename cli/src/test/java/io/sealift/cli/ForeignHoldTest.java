@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.coordinator.api.MemoryCoordinator;
-import io.sealift.protocol.api.HoldApi;
+import io.sealift.protocol.api.ImageHoldApi;
 import io.sealift.security.signature.AccessKey;
 import java.net.URI;
 import java.time.Duration;
@@ -26,9 +26,9 @@ class ForeignHoldTest extends WithCoordinator {
     ApiClient client =
         new ApiClient(
             new ClientSettings(URI.create(proxy.endpoint() + "/"), host), Duration.ofMinutes(1));
-    HoldApi.NewHold hold = new HoldApi.NewHold(new UUID(0, 1).toString(), "pve1", path);
+    ImageHoldApi.NewHold hold = new ImageHoldApi.NewHold(new UUID(0, 1).toString(), "pve1", path);
     return "disk detach --image %s --hold %s"
-        .formatted(image, client.call(HoldApi.ADD_HOLD.of(image), hold).holdId());
+        .formatted(image, client.call(ImageHoldApi.ADD_HOLD.of(image), hold).holdId());
   }
 
   @Test

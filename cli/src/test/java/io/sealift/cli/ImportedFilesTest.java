@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.client.disk.FileReplacement;
-import io.sealift.client.disk.OutputDevice;
+import io.sealift.client.disk.BlockDeviceWriter;
+import io.sealift.client.disk.FilePermissionCopier;
 import io.sealift.client.disk.RunningVm;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -129,7 +129,7 @@ class ImportedFilesTest extends WithTransfers {
     program("cp", "-a", device, other.toString());
     try (RunningVm vm = RunningVm.writing(other, "raw")) {
       assertThat(importing(device).err()).contains("in use by a VM");
-      assertThatThrownBy(() -> OutputDevice.open(Path.of(device)))
+      assertThatThrownBy(() -> BlockDeviceWriter.open(Path.of(device)))
           .hasMessageContaining("in use by a VM");
     } finally {
       Files.delete(other);
@@ -141,7 +141,7 @@ class ImportedFilesTest extends WithTransfers {
   void theFileOfALoopDeviceIsNotReplaced() throws Exception {
     String device = program("losetup", "-f", "--show", raw.toString());
     try {
-      assertThatThrownBy(() -> FileReplacement.check(raw))
+      assertThatThrownBy(() -> FilePermissionCopier.check(raw))
           .hasMessageContaining("in use as " + device);
     } finally {
       program("losetup", "-d", device);

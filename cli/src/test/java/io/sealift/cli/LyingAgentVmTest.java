@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.remote.RemoteImage;
-import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.remote.RemoteImagePool;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.FailureCode;
@@ -30,10 +30,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LyingAgentVmTest extends WithLyingAgent {
   private final List<String> notes = new CopyOnWriteArrayList<>();
 
-  private RemoteImages host() {
+  private RemoteImagePool host() {
     ApiClient client =
         new ApiClient(new ClientSettings(URI.create(proxy.endpoint() + "/"), key), Duration.ZERO);
-    return new RemoteImages(
+    return new RemoteImagePool(
         new SiteRequestRouter(client, Map.of(), UserMessages.to(notes::add)),
         "a",
         any -> true,
@@ -41,7 +41,7 @@ class LyingAgentVmTest extends WithLyingAgent {
   }
 
   private byte[] readAsVm() throws FailureException {
-    try (RemoteImages images = host();
+    try (RemoteImagePool images = host();
         RemoteImage image = images.open(imageId())) {
       byte[] bytes = new byte[1 << 20];
       image.disk(0, Optional.empty()).read(0, bytes, 0, bytes.length);
@@ -75,7 +75,7 @@ class LyingAgentVmTest extends WithLyingAgent {
     lie(lie, Forgery.OTHER_BYTE);
     byte[] block = new byte[BLOCK];
 
-    try (RemoteImages images = host();
+    try (RemoteImagePool images = host();
         RemoteImage image = images.open(imageId())) {
       for (int reads = 0; reads < 3; reads++) {
         assertThatThrownBy(() -> image.disk(0, Optional.empty()).read(9 * BLOCK, block, 0, BLOCK))

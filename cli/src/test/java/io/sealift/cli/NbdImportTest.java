@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.client.disk.NbdSnapshot;
+import io.sealift.client.disk.NbdSourceDisk;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.model.FailureException;
 import java.io.IOException;
@@ -135,7 +135,7 @@ class NbdImportTest extends WithTransfers {
   void anInterruptedReaderLeavesTheConnectionUsable() throws Exception {
     serve(NBDKIT + "file disk");
     byte[] bytes = new byte[1 << 20];
-    try (NbdSnapshot export = new NbdSnapshot(NbdAddress.parse(url))) {
+    try (NbdSourceDisk export = new NbdSourceDisk(NbdAddress.parse(url))) {
       Thread.currentThread().interrupt();
       assertThatThrownBy(() -> export.read(0, bytes, 0, 1)).isInstanceOf(FailureException.class);
       assertThat(Thread.interrupted()).isTrue();

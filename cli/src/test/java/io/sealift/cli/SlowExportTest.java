@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ApiJson;
-import io.sealift.client.layout.DiskLayout;
+import io.sealift.client.layout.ExportFileLayout;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialExportFile;
 import io.sealift.client.transfer.TransferOffer;
@@ -125,7 +125,7 @@ class SlowExportTest extends WithTransfers {
             0);
     try (PartialExportFile part =
         PartialExportFile.open(
-            file, download.hashes((done, total) -> {}), new DiskLayout.Raw(8L * BLOCK))) {
+            file, download.hashes((done, total) -> {}), new ExportFileLayout.Raw(8L * BLOCK))) {
       List<String> states = new CopyOnWriteArrayList<>();
       agent.fault =
           n -> {

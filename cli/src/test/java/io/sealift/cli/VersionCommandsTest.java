@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -72,7 +72,7 @@ class VersionCommandsTest extends WithCoordinator {
                     client,
                     job,
                     waits,
-                    new CommandHints(
+                    new CommandHintFormatter(
                         "sealift", List.of(), false, Optional.empty(), Optional.empty()))
                 ::awaitStart)
         .isInstanceOf(InterruptedException.class);

@@ -9,8 +9,8 @@ import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.api.HoldApi;
 import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageHoldApi;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
@@ -54,7 +54,7 @@ class ApiJsonTest {
           SiteApi.class,
           TransferApi.class,
           VersionApi.class,
-          HoldApi.class);
+          ImageHoldApi.class);
 
   private record Sample(
       OpenEnum<JobState> state,

@@ -54,7 +54,10 @@ public enum FailureCode {
   NO_AGENT(RecoveryKind.ANOTHER_TRY),
   /** An attempt hangs, usually in a read or write that does not return. */
   STALLED(RecoveryKind.TIME),
-  /** After a restore, the region's catalogue has not been compared with its store yet. This code only explains why work waits; it never fails the work. */
+  /**
+   * After a restore, the region's catalogue has not been compared with its store yet. This code
+   * only explains why work waits; it never fails the work.
+   */
   REGION_RESTORED(RecoveryKind.TIME),
   /** The target's region, or that of its source, was removed from the cluster. */
   REGION_REMOVED(RecoveryKind.USER),
@@ -65,7 +68,8 @@ public enum FailureCode {
   /** The client of an import has stopped sending. */
   NO_DATA(RecoveryKind.USER),
   /**
-   * A machine needs a newer release of Sealift. The work goes on after its upgrade. A failure code that this release does not know is also read as this one.
+   * A machine needs a newer release of Sealift. The work goes on after its upgrade. A failure code
+   * that this release does not know is also read as this one.
    */
   @JsonEnumDefaultValue
   NEEDS_UPGRADE(RecoveryKind.TIME),
@@ -75,7 +79,10 @@ public enum FailureCode {
   INTERNAL(RecoveryKind.ANOTHER_TRY);
 
   private enum RecoveryKind {
-    /** Waiting resolves the failure: a service or network that the task needs is temporarily unavailable. */
+    /**
+     * Waiting resolves the failure: a service or network that the task needs is temporarily
+     * unavailable.
+     */
     TIME,
     ANOTHER_TRY,
     USER

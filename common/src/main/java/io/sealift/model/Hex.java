@@ -1,6 +1,9 @@
 package io.sealift.model;
 
-/** Checks hexadecimal text. A regular expression is too slow for the millions of hexadecimal values in a journal. */
+/**
+ * Checks hexadecimal text. A regular expression is too slow for the millions of hexadecimal values
+ * in a journal.
+ */
 public final class Hex {
   private Hex() {}
 

@@ -20,7 +20,8 @@ public final class IdFormat {
     }
   }
 
-  // Checks with a loop, which is faster than a regular expression, because the journal contains many millions of ids.
+  // Checks with a loop, which is faster than a regular expression, because the journal contains
+  // many millions of ids.
   private static boolean isRandomPart(String value, int start) {
     int length = value.length() - start;
     if (length < 1 || length > MAX_RANDOM_PART) {

@@ -21,12 +21,18 @@ public final class ReadableTime {
     return format("yyyy-MM-dd HH:mm 'UTC'", time, ZoneOffset.UTC);
   }
 
-  /** Formats a time as {@code 2027-01-01 08:50:30 UTC}, for events that may be less than a minute apart, such as backups. */
+  /**
+   * Formats a time as {@code 2027-01-01 08:50:30 UTC}, for events that may be less than a minute
+   * apart, such as backups.
+   */
   public static String withSeconds(Instant time) {
     return format("yyyy-MM-dd HH:mm:ss 'UTC'", time, ZoneOffset.UTC);
   }
 
-  /** Formats a time as {@code 1 Jan 08:50 UTC}, for chat notifications. The year is omitted, because a chat shows the date of each message. */
+  /**
+   * Formats a time as {@code 1 Jan 08:50 UTC}, for chat notifications. The year is omitted, because
+   * a chat shows the date of each message.
+   */
   public static String withoutYear(Instant time) {
     return format("d MMM HH:mm 'UTC'", time, ZoneOffset.UTC);
   }

@@ -51,7 +51,10 @@ final class AdministratorAccount implements OutboxMessageFactory.Administrator {
     return key;
   }
 
-  /** Takes an account record from the journal. If it contains the access key from this coordinator's key file, that key no longer needs to be added. */
+  /**
+   * Takes an account record from the journal. If it contains the access key from this coordinator's
+   * key file, that key no longer needs to be added.
+   */
   synchronized void seen(Account account) {
     if (account.accessKeys().stream().anyMatch(this::isOwn)) {
       isNew = false;
@@ -87,7 +90,8 @@ final class AdministratorAccount implements OutboxMessageFactory.Administrator {
       key = fresh;
       isNew = true;
     } catch (IOException e) {
-      // Only log the failure: a restore must suspend the old access keys even if the new key cannot be saved.
+      // Only log the failure: a restore must suspend the old access keys even if the new key cannot
+      // be saved.
       LOGGER
           .atError()
           .addKeyValue("file", file)

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 /** The ports on which a coordinator listens. */
 record ApiPorts(int api, int metrics) {
   /**
-   * Starts the API and metrics servers, and returns their ports. 
- * @param opened receives each resource that the caller must close, even if this method fails
+   * Starts the API and metrics servers, and returns their ports.
+   *
+   * @param opened receives each resource that the caller must close, even if this method fails
    */
   static ApiPorts open(
       CoordinatorSettings settings, ApiServices services, Consumer<AutoCloseable> opened)
@@ -54,7 +55,8 @@ record ApiPorts(int api, int metrics) {
     CertificateMonitor configured = CertificateMonitor.startWith(own.current(), files, clock);
     opened.accept(configured);
     TlsCertificate substitute = own.current();
-    // While the configured certificate is unusable, serve the current certificate from the cluster's authority instead.
+    // While the configured certificate is unusable, serve the current certificate from the
+    // cluster's authority instead.
     Supplier<TlsCertificate> shown =
         () ->
             configured.problem().isPresent() && configured.current().equals(substitute)

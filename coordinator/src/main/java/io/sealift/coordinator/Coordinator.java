@@ -8,18 +8,18 @@ import io.sealift.coordinator.account.AccessKeyUseTracker;
 import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.KafkaRecordAuthenticator;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.NonceLog;
-import io.sealift.coordinator.account.RecordAuthenticator;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.KeyRegionLookup;
 import io.sealift.coordinator.backup.ClusterBackups;
-import io.sealift.coordinator.backup.HeadOfficeBackup.MachineFiles;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource.MachineFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.engine.JobEngine;
@@ -35,10 +35,10 @@ import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.progress.ProgressFeed;
-import io.sealift.coordinator.query.Archive;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.progress.ProgressReportConsumer;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
+import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.request.KafkaNonceLog;
 import io.sealift.coordinator.site.KafkaSiteMessenger;
 import io.sealift.coordinator.state.Account;
@@ -95,7 +95,7 @@ public final class Coordinator implements AutoCloseable {
   private final Deque<AutoCloseable> closers = new ArrayDeque<>();
   private final Clock clock = Clock.systemUTC();
   private final IdSource ids = new RandomIdSource();
-  private final ClusterView view = new ClusterView();
+  private final ClusterStateReplica view = new ClusterStateReplica();
   private final CompletionWaiter operations = new CompletionWaiter(view);
   private final LiveAgents agents = new LiveAgents();
   private final NonceCache nonces = new NonceCache(view);
@@ -185,7 +185,7 @@ public final class Coordinator implements AutoCloseable {
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
-    opened(new ProgressFeed(progress, view::visit, clock).start(kafka, regions, health));
+    opened(new ProgressReportConsumer(progress, view::visit, clock).start(kafka, regions, health));
     KafkaArchive archive = opened(new KafkaArchive(kafka, health));
     KafkaNonceLog nonceLog = opened(new KafkaNonceLog(kafka, nonces, health, ids, clock));
     nonceLog.awaitCaughtUp(JOURNAL_TIMEOUT);
@@ -314,8 +314,8 @@ public final class Coordinator implements AutoCloseable {
     return JobEngine.start(
         kafka,
         new JobEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
-        () -> new JobDecider(policy, ids, sealer.signer().verifier()),
-        new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
+        () -> new EngineDecider(policy, ids, sealer.signer().verifier()),
+        new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
         new OutboxMessageFactory(events, tickets, sealer.signer(), administrator),
         new JobEngine.EngineEnvironment(
             clock, telemetry.registry(), followed, mark, health, audits));
@@ -323,7 +323,7 @@ public final class Coordinator implements AutoCloseable {
 
   private void startApi(
       CommandSender sender,
-      Archive archive,
+      JobArchive archive,
       NonceLog nonceLog,
       TicketSigner tickets,
       KafkaHealth kafka,
@@ -351,7 +351,7 @@ public final class Coordinator implements AutoCloseable {
                 lastUses),
             new AccessKeyFactory(sealer, ids),
             tickets,
-            new AdmissionDryRun(policy, agents, clock),
+            new CopyDryRunPlanner(policy, agents, clock),
             policy.catalog(),
             settings.maxTargets(),
             operations,

@@ -4,13 +4,13 @@ import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.api.ApiSettings;
 import io.sealift.coordinator.backup.ClusterBackups;
-import io.sealift.coordinator.backup.HeadOfficeBackup;
-import io.sealift.coordinator.backup.JournalTopic;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource;
+import io.sealift.coordinator.backup.JournalTopicClient;
 import io.sealift.coordinator.certificate.AuthoritySettings;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
-import io.sealift.coordinator.rules.TransferRule;
+import io.sealift.coordinator.rules.TransferModeSetting;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.operations.audit.AuditSettings;
@@ -86,7 +86,8 @@ public record CoordinatorSettings(
               + " directory.");
 
   /**
-   * The Kafka session timeout: after this time without a heartbeat, another coordinator takes over the engine. By default, brokers refuse a shorter timeout (group.min.session.timeout.ms).
+   * The Kafka session timeout: after this time without a heartbeat, another coordinator takes over
+   * the engine. By default, brokers refuse a shorter timeout (group.min.session.timeout.ms).
    */
   public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
@@ -188,10 +189,10 @@ public record CoordinatorSettings(
           ConfigType.listOf(ConfigType.REGION),
           "Regions where copies never use the default key. Without a choice, they use the region's"
               + " service key. Encrypted=false is refused.");
-  private static final ConfigKey<List<TransferRule>> TRANSFER =
+  private static final ConfigKey<List<TransferModeSetting>> TRANSFER =
       ConfigKey.withDefault(
           "copy.transfer",
-          ConfigType.listOf(TransferRule.TYPE),
+          ConfigType.listOf(TransferModeSetting.TYPE),
           "auto",
           "How blocks reach a region, if the request does not say it. The first entry that fits a"
               + " copy, or an import or export by the command line, counts. For imports and"
@@ -260,14 +261,17 @@ public record CoordinatorSettings(
     regions = Set.copyOf(regions);
   }
 
-  ClusterBackups backups(HeadOfficeBackup.MachineFiles machine, ClusterView view, Clock clock) {
+  ClusterBackups backups(
+      HeadOfficeBackupSource.MachineFiles machine, ClusterStateReplica view, Clock clock) {
     CoordinatorFiles files = new CoordinatorFiles(dataDirectory);
-    var source = new HeadOfficeBackup(files, new JournalTopic(kafka), machine);
+    var source = new HeadOfficeBackupSource(files, new JournalTopicClient(kafka), machine);
     return new ClusterBackups(files, backupDirectory, source, view, clock, new MonotonicClock());
   }
 
   /**
-   * Returns the problems of the API's configured TLS certificate. Returns none if the certificate from the cluster's authority can serve instead, so that a lost public certificate blocks neither a start nor a restore.
+   * Returns the problems of the API's configured TLS certificate. Returns none if the certificate
+   * from the cluster's authority can serve instead, so that a lost public certificate blocks
+   * neither a start nor a restore.
    */
   private static List<String> certificateProblems(ConfigValues values) {
     Optional<Path> own =
@@ -296,7 +300,7 @@ public record CoordinatorSettings(
             ENCRYPTED_REGIONS,
             catalog.encryptedRegions().stream(),
             TRANSFER,
-            catalog.transfers().stream().flatMap(TransferRule::regions),
+            catalog.transfers().stream().flatMap(TransferModeSetting::regions),
             KMS_REGION,
             kmsRegion.stream());
     return named.entrySet().stream()

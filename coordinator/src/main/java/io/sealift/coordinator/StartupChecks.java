@@ -4,7 +4,7 @@ import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.JournalRevision;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Refuses to start a coordinator if its files or settings do not fit the journal. */
 record StartupChecks(
     CoordinatorSettings settings,
-    ClusterView view,
+    ClusterStateReplica view,
     JournalHighWaterMark mark,
     SecretSealer sealer) {
   private static final Logger LOGGER = LoggerFactory.getLogger(StartupChecks.class);
@@ -40,7 +40,8 @@ record StartupChecks(
     try {
       check();
     } catch (IOException e) {
-      // If some journal records need a newer release, report that as the cause. Otherwise the error would suggest that they are lost.
+      // If some journal records need a newer release, report that as the cause. Otherwise the error
+      // would suggest that they are lost.
       throw view.incomplete().map(why -> new IOException(why, e)).orElse(e);
     }
   }
@@ -68,7 +69,8 @@ record StartupChecks(
         return;
       }
     }
-    // Wait briefly until the journal has all configured regions. The wait is limited, because a newly configured region is added only when the engine gets a new owner.
+    // Wait briefly until the journal has all configured regions. The wait is limited, because a
+    // newly configured region is added only when the engine gets a new owner.
     var retries =
         new RetryLoop(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
@@ -102,7 +104,8 @@ record StartupChecks(
   }
 
   /**
-   * Refuses to start if this coordinator's key file decrypts none of the access key secrets in the journal, because the coordinator could then authenticate no request.
+   * Refuses to start if this coordinator's key file decrypts none of the access key secrets in the
+   * journal, because the coordinator could then authenticate no request.
    */
   private void requireOwnCluster() throws IOException {
     if (!sealer.fits(view.read(state -> state.all(Account.class, Account.KIND)))) {

@@ -2,7 +2,7 @@ package io.sealift.coordinator;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
@@ -43,7 +43,12 @@ public final class TestAgents {
   public static AgentRegistered agent(
       String id, RegionId region, int slots, int freeSlots, Store store, Instant at) {
     return agent(
-        new AgentName(region, new AgentId(id)), ControlPort.UNUSED, slots, freeSlots, store, at);
+        new QualifiedAgentId(region, new AgentId(id)),
+        ControlPort.UNUSED,
+        slots,
+        freeSlots,
+        store,
+        at);
   }
 
   /** The control port of an agent, and the fingerprint of its certificate. */
@@ -54,7 +59,7 @@ public final class TestAgents {
 
   /** The only agent of a region, with an empty store of 1 GiB. */
   public static AgentRegistered at(ControlPort port, RegionId region, Instant at) {
-    AgentName name = new AgentName(region, new AgentId("agent-" + region));
+    QualifiedAgentId name = new QualifiedAgentId(region, new AgentId("agent-" + region));
     return agent(name, port, 4, 4, new Store(1 << 30, 1 << 30), at);
   }
 
@@ -67,7 +72,7 @@ public final class TestAgents {
   }
 
   private static AgentRegistered agent(
-      AgentName name, ControlPort port, int slots, int freeSlots, Store store, Instant at) {
+      QualifiedAgentId name, ControlPort port, int slots, int freeSlots, Store store, Instant at) {
     return new AgentRegistered(
         name.agentId(),
         name.region(),

@@ -5,14 +5,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.diagnosis.DiagnosisSender;
 import io.sealift.agent.diagnosis.DiagnosticStateStore;
 import io.sealift.agent.intake.KafkaReporter;
-import io.sealift.agent.transfer.SourceAgents;
-import io.sealift.model.AgentName;
+import io.sealift.agent.transfer.SourceAgentSelector;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.operations.doctor.NetworkChecks;
-import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CheckResult;
@@ -29,7 +29,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs the agent's health checks in the background, and reports the results to the head office. It starts before the rest of the agent, so that it can also report a failed start. Thread-safe.
+ * Runs the agent's health checks in the background, and reports the results to the head office. It
+ * starts before the rest of the agent, so that it can also report a failed start. Thread-safe.
  */
 final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   /** How long the agent may take to join the cluster before it reports what it is waiting for. */
@@ -47,8 +48,8 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
       Supplier<Optional<String>> whyNotReady) {}
 
   private final RegionAgentSettings settings;
-  private final AgentStatus status;
-  private final AgentChecks checks;
+  private final AgentLifecycleStatus status;
+  private final AgentHealthChecks checks;
   private final DiagnosticStateStore notebook;
   private final DiagnosisSender sender;
   private final BackgroundScheduler steps = new BackgroundScheduler("diagnosis");
@@ -56,19 +57,20 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   private volatile Optional<AgentComponents> opened = Optional.empty();
   private volatile Optional<String> failure = Optional.empty();
 
-  AgentDiagnostics(RegionAgentSettings settings, AgentStatus status) {
+  AgentDiagnostics(RegionAgentSettings settings, AgentLifecycleStatus status) {
     this.settings = settings;
     this.status = status;
-    this.checks = new AgentChecks(settings);
+    this.checks = new AgentHealthChecks(settings);
     SecretRedactor redaction = new SecretRedactor();
     this.notebook =
         new DiagnosticStateStore(
             checks.notesFile(),
-            RecentLog.OF_PROCESS,
+            RecentLogBuffer.OF_PROCESS,
             () -> checks.registerSecrets(redaction),
             Clock.systemUTC());
     this.sender =
-        new DiagnosisSender(new AgentName(settings.region(), settings.agentId()), this, notebook);
+        new DiagnosisSender(
+            new QualifiedAgentId(settings.region(), settings.agentId()), this, notebook);
   }
 
   void start() {
@@ -110,10 +112,12 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   }
 
   /**
-   * Returns at most one agent for the network check to connect to: an agent of this region's hub or, without a hub, of the head office. Other sites are not checked, because they may be behind NAT.
+   * Returns at most one agent for the network check to connect to: an agent of this region's hub
+   * or, without a hub, of the head office. Other sites are not checked, because they may be behind
+   * NAT.
    */
   private List<NetworkChecks.AgentAddress> sources(AgentComponents parts) {
-    SourceAgents agents = parts.services().sources();
+    SourceAgentSelector agents = parts.services().sources();
     Optional<RegionId> hub = parts.services().directives().hub();
     return agents.agents().regions().stream()
         .filter(parts.services().directives()::fetchesFrom)
@@ -130,7 +134,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
             agent ->
                 new NetworkChecks.AgentAddress(
                     agent.region(),
-                    AgentPorts.of(agent),
+                    AgentDialers.of(agent),
                     Optional.of(agent.blockEndpoint().port()),
                     agent.certificateSha256()))
         .toList();
@@ -165,7 +169,8 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
     if (parts.isPresent()) {
       return parts.get().reporter().deliver(report);
     }
-    // Give up if Kafka is unreachable: a Kafka producer would block, and so delay the error message of a failed start.
+    // Give up if Kafka is unreachable: a Kafka producer would block, and so delay the error message
+    // of a failed start.
     if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) {
       return false;
     }

@@ -4,7 +4,7 @@ import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.Futures;
 import io.sealift.agent.server.LocalAddressResolver;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.MachineAddresses;
 import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.protocol.message.Endpoint;
@@ -72,7 +72,8 @@ final class AgentEndpoints {
     try {
       ownHost = KafkaReachability.ownAddress(settings.kafka().bootstrapServers());
     } catch (IOException | IllegalArgumentException e) {
-      // Log only at debug level, because the agent's status already shows that Kafka is unreachable.
+      // Log only at debug level, because the agent's status already shows that Kafka is
+      // unreachable.
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("own address not found");
       return false;
     }
@@ -104,7 +105,7 @@ final class AgentEndpoints {
    * Returns the addresses to advertise. If the first one is a loopback address, the agent serves
    * only this machine, so the others are omitted.
    */
-  AgentPorts ports() {
+  AgentDialers ports() {
     Endpoint first = control();
     String bound = Endpoint.inUrl(settings.bindHost());
     List<String> hosts =
@@ -114,9 +115,9 @@ final class AgentEndpoints {
             .limit(OtherAddresses.MAX_HOSTS)
             .toList();
     if (hosts.isEmpty() || Loopback.isLoopback(first.host())) {
-      return new AgentPorts(first, Optional.empty());
+      return new AgentDialers(first, Optional.empty());
     }
-    return new AgentPorts(
+    return new AgentDialers(
         first,
         Optional.of(
             new OtherAddresses(
@@ -125,7 +126,10 @@ final class AgentEndpoints {
                 Optional.of(blockPort).filter(port -> port != block().port()))));
   }
 
-  /** Returns the control port's endpoint at the machine's local address, ignoring the advertised host and port in the settings. */
+  /**
+   * Returns the control port's endpoint at the machine's local address, ignoring the advertised
+   * host and port in the settings.
+   */
   Endpoint own() {
     return Endpoint.of(ownHost, controlPort);
   }

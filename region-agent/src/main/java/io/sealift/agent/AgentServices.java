@@ -9,50 +9,50 @@ import io.sealift.agent.attempt.TransferMemoryBudget;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.envelope.CipherSelfTest;
 import io.sealift.agent.grant.GrantKeyPair;
-import io.sealift.agent.grant.GrantedKeys;
-import io.sealift.agent.grant.SourceClient;
-import io.sealift.agent.grant.SourceManifests;
-import io.sealift.agent.intake.AddressListener;
+import io.sealift.agent.grant.SourceControlPortClient;
+import io.sealift.agent.grant.SourceDataKeyProvider;
+import io.sealift.agent.grant.SourceManifestCache;
+import io.sealift.agent.intake.AgentRegistryUpdater;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.kms.CachingKeyWrapper;
 import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.kms.Kms;
-import io.sealift.agent.link.LinkProbes;
+import io.sealift.agent.link.LinkProbeScheduler;
 import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.pull.InboundLinks;
 import io.sealift.agent.pull.SourceRegionClients;
 import io.sealift.agent.server.AgentHttpServer;
-import io.sealift.agent.server.AnnouncementHandler;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
-import io.sealift.agent.server.HostHandler;
+import io.sealift.agent.server.HostApiHandler;
 import io.sealift.agent.server.LocalAddressResolver;
 import io.sealift.agent.server.ManagementPort;
 import io.sealift.agent.server.ManagementServer;
+import io.sealift.agent.server.TransferSetupHandler;
 import io.sealift.agent.server.UploadHandler;
-import io.sealift.agent.server.UserTransfers;
+import io.sealift.agent.server.UserTransferDispatcher;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
+import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreSpace;
-import io.sealift.agent.store.SweepRules;
-import io.sealift.agent.store.file.StoreLock;
+import io.sealift.agent.store.file.AgentIdLock;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.task.TaskHandlerRegistry;
 import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
-import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.blocks.patch.PatchBufferPool;
-import io.sealift.model.AgentName;
 import io.sealift.model.IdSource;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.http.BlockConnection;
@@ -87,14 +87,14 @@ final class AgentServices implements AutoCloseable {
   private final IdSource ids = new RandomIdSource();
   private final MonotonicClock steady = new MonotonicClock();
   private final AtomicBoolean stopping = new AtomicBoolean();
-  private final StoreLock storeLock;
+  private final AgentIdLock storeLock;
   private final SegmentStore store;
 
   private final StoreMonitor storeWatch;
-  private final StoreAdmission admission;
+  private final StoreAcceptanceTracker admission;
   private final Vertx vertx = AgentHttpServer.newVertx();
   private final AgentRegistry agents = new AgentRegistry();
-  private final SourceAgents sources = new SourceAgents(agents, steady);
+  private final SourceAgentSelector sources = new SourceAgentSelector(agents, steady);
   private final TicketVerifier tickets = new TicketVerifier(steady);
   private final TargetDirectives directives;
   private final AgentSigner signer;
@@ -111,15 +111,15 @@ final class AgentServices implements AutoCloseable {
   private final CommittedSnapshots.DamageSink suspicions;
   private final Runnable sweeper;
   private final PatchService patches;
-  private final UserTransfers transfers;
+  private final UserTransferDispatcher transfers;
   private final BlockServer blockServer;
   private final ControlServer controlServer;
   private final ManagementPort management;
-  private final Housekeeping housekeeping = new Housekeeping();
+  private final MaintenanceScheduler housekeeping = new MaintenanceScheduler();
   private final AgentEndpoints endpoints;
 
   /** The parts that an agent creates before its services. */
-  record Dependencies(Kms kms, Reporter reporter, HostHandler hosts) {}
+  record Dependencies(Kms kms, Reporter reporter, HostApiHandler hosts) {}
 
   /** Locks the store and opens the ports. */
   AgentServices(
@@ -133,11 +133,11 @@ final class AgentServices implements AutoCloseable {
     Reporter reporter = parts.reporter();
     this.settings = settings;
     this.memory = TransferMemoryBudget.ofProcess(settings.limits().slots());
-    this.storeLock = StoreLock.acquire(settings.storeDirectory(), settings.agentId());
+    this.storeLock = AgentIdLock.acquire(settings.storeDirectory(), settings.agentId());
 
     this.keys = new CachingKeyWrapper(kms, kms, steady);
     this.links = new InboundLinks(memory);
-    this.admission = new StoreAdmission(settings.region(), opened.marker().identity());
+    this.admission = new StoreAcceptanceTracker(settings.region(), opened.marker().identity());
     this.store = opened.store();
     this.storeWatch = new StoreMonitor(store);
     this.directives = new TargetDirectives(settings.region());
@@ -160,7 +160,7 @@ final class AgentServices implements AutoCloseable {
         new PatchService(
             snapshots, store.cache(), pool, memory.pageIndexes(), telemetry.registry());
     TaskHandlerRegistry tasks =
-        new AgentTasks(unfinished, snapshots, otherRegions(), pool, metrics)
+        new TaskHandlerFactory(unfinished, snapshots, otherRegions(), pool, metrics)
             .create(kms, memory, directives, ids);
     var dependencies =
         new AttemptContext.Dependencies(
@@ -173,7 +173,7 @@ final class AgentServices implements AutoCloseable {
         new TicketAuthorizer(
             settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady), signer);
     this.transfers =
-        transfers(new AnnouncementHandler(gate, parts.hosts(), ids), unfinished, snapshots, pool);
+        transfers(new TransferSetupHandler(gate, parts.hosts(), ids), unfinished, snapshots, pool);
     this.blockServer =
         new BlockServer(vertx, gate, content(snapshots), transfers::serve, telemetry.registry());
     AgentGauges.register(telemetry.registry(), storeWatch::space, certificate, selfTest, clock);
@@ -190,10 +190,11 @@ final class AgentServices implements AutoCloseable {
   }
 
   private SourceRegionClients otherRegions() {
-    SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
-    GrantedKeys granted = new GrantedKeys(sources, client, grantedKeys);
+    SourceControlPortClient client =
+        new SourceControlPortClient(signer, grantKeys, certificate.keyManagers());
+    SourceDataKeyProvider granted = new SourceDataKeyProvider(sources, client, grantedKeys);
     return new SourceRegionClients(
-        sources, granted, new SourceManifests(sources, client), client, blockClient, links);
+        sources, granted, new SourceManifestCache(sources, client), client, blockClient, links);
   }
 
   private BlockServer.Content content(CommittedSnapshots snapshots) {
@@ -205,15 +206,15 @@ final class AgentServices implements AutoCloseable {
     return new BlockServer.Content(snapshots::find, patches::get, checks, memory.relays());
   }
 
-  private UserTransfers transfers(
-      AnnouncementHandler announcements,
+  private UserTransferDispatcher transfers(
+      TransferSetupHandler announcements,
       UnfinishedSnapshots unfinished,
       CommittedSnapshots snapshots,
       PatchBufferPool pool) {
-    return new UserTransfers(
+    return new UserTransferDispatcher(
         vertx,
         announcements,
-        new UploadHandler(unfinished, new DeltaBases(snapshots), pool, runner),
+        new UploadHandler(unfinished, new DeltaBaseProvider(snapshots), pool, runner),
         new DownloadHandler(snapshots, runner.metrics()),
         memory);
   }
@@ -228,7 +229,7 @@ final class AgentServices implements AutoCloseable {
 
   private Runnable sweeper(CommittedSnapshots snapshots, Reporter reporter) {
     return store.sweeper(
-        new SweepRules(
+        new OrphanFilePolicy(
             snapshots.on(KeyAuditContext.of("sweep", Optional.empty())),
             found ->
                 reporter.sendBestEffort(
@@ -258,7 +259,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   /** Starts the periodic checks and cleanups that must run even while Kafka is unreachable. */
-  void startTimers(Consumer<StoreLock> checkWrites) {
+  void startTimers(Consumer<AgentIdLock> checkWrites) {
     housekeeping.repeat("writes", StoreMonitor.PERIOD, () -> checkWrites.accept(storeLock));
     housekeeping.repeat("housekeeping", settings.limits().sweepPeriod(), this::expire);
     housekeeping.repeat("store-space", StoreMonitor.PERIOD, storeWatch::ask);
@@ -276,7 +277,7 @@ final class AgentServices implements AutoCloseable {
     // All agents of a region share its store, so only one of them sweeps. The store of a removed
     // region stays as it is.
     if (!agents.isRemoved(settings.region())
-        && sources.hasLowestId(new AgentName(settings.region(), settings.agentId()))) {
+        && sources.hasLowestId(new QualifiedAgentId(settings.region(), settings.agentId()))) {
       sweeper.run();
     }
   }
@@ -294,16 +295,17 @@ final class AgentServices implements AutoCloseable {
     return links;
   }
 
-  LinkProbes linkProbes(AgentName own) {
-    return new LinkProbes(own, sources, directives::fetchesFrom, links::rateFrom);
+  LinkProbeScheduler linkProbes(QualifiedAgentId own) {
+    return new LinkProbeScheduler(own, sources, directives::fetchesFrom, links::rateFrom);
   }
 
-  SourceAgents sources() {
+  SourceAgentSelector sources() {
     return sources;
   }
 
-  AddressListener addressListener(DirectiveListener next) {
-    AddressListener addresses = new AddressListener(agents, steady, new RecordAge(clock), next);
+  AgentRegistryUpdater addressListener(DirectiveListener next) {
+    AgentRegistryUpdater addresses =
+        new AgentRegistryUpdater(agents, steady, new RecordAge(clock), next);
     next.observedBy(addresses::onDirective);
     return addresses;
   }
@@ -320,7 +322,7 @@ final class AgentServices implements AutoCloseable {
     return store;
   }
 
-  StoreAdmission admission() {
+  StoreAcceptanceTracker admission() {
     return admission;
   }
 

@@ -1,8 +1,8 @@
 package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.agent.backup.SiteBackups;
-import io.sealift.agent.intake.AddressListener;
+import io.sealift.agent.backup.SiteBackupService;
+import io.sealift.agent.intake.AgentRegistryUpdater;
 import io.sealift.agent.intake.CertificateRenewal;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.intake.Heartbeat;
@@ -12,12 +12,12 @@ import io.sealift.agent.intake.TaskConsumer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.RegionKeyRing;
-import io.sealift.agent.link.LinkProbes;
-import io.sealift.agent.site.HostService;
-import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.link.LinkProbeScheduler;
+import io.sealift.agent.site.SiteViewService;
+import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.file.StoreLock;
-import io.sealift.model.AgentName;
+import io.sealift.agent.store.file.AgentIdLock;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaPathProbe;
@@ -30,7 +30,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.operations.backup.PinnedRecoveryKey;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyProtection;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
@@ -63,15 +63,15 @@ final class ClusterSession {
   private final LocalServices site;
   private final AgentServices services;
   private final KafkaReporter reporter;
-  private final AgentStatus status;
+  private final AgentLifecycleStatus status;
   private final KafkaHealth health;
 
   private final List<TopicReader> readers = new CopyOnWriteArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
   private final RegionMembership membership;
-  private final LinkProbes probes;
-  private final SiteBackups backups;
+  private final LinkProbeScheduler probes;
+  private final SiteBackupService backups;
   private final Optional<CertificateRenewal> renewal;
   private final BackgroundScheduler joining = new BackgroundScheduler("join");
   private final BackgroundScheduler checks = new BackgroundScheduler("membership");
@@ -90,7 +90,7 @@ final class ClusterSession {
       KeyRingMonitor keyRingWatch,
       KeyDirectiveTracker knownKeys,
       CoordinatorTime time,
-      HostService hosts) {}
+      SiteViewService hosts) {}
 
   /** Creates the session. It uses the network only after {@link #start}. */
   ClusterSession(
@@ -98,7 +98,7 @@ final class ClusterSession {
       LocalServices site,
       KafkaReporter reporter,
       Optional<ReloadingCertificate> certificate,
-      AgentStatus status,
+      AgentLifecycleStatus status,
       MeterRegistry meters) {
     this.settings = settings;
     this.site = site;
@@ -114,16 +114,18 @@ final class ClusterSession {
             services.runner()::run,
             new TaskConsumer.Capacity(
                 services.slots(),
-                job -> job.equals(SnapshotCheck.SCRUB) || services.directives().isLimited(job),
+                job ->
+                    job.equals(SnapshotVerificationRange.SCRUB)
+                        || services.directives().isLimited(job),
                 services.runner().running()::hangsAt,
                 reporter.idleState()),
             health,
             meters);
     services.tickets().onUse(reporter.idleState()::wake);
-    AgentName name = new AgentName(settings.region(), settings.agentId());
+    QualifiedAgentId name = new QualifiedAgentId(settings.region(), settings.agentId());
     this.probes = services.linkProbes(name);
     this.backups =
-        new SiteBackups(
+        new SiteBackupService(
             name,
             site.keyRing(),
             PinnedRecoveryKey.besideRing(settings.keys().directory()),
@@ -138,7 +140,7 @@ final class ClusterSession {
             reporter,
             services.runner().running(),
             () -> registration().withSeen(site.hosts().servedPosition()));
-    String machine = StoreLock.machine(settings.storeDirectory(), settings.agentId());
+    String machine = AgentIdLock.machine(settings.storeDirectory(), settings.agentId());
     this.membership =
         new RegionMembership(name, services.sources(), registration().storeStatus(), machine);
   }
@@ -149,7 +151,7 @@ final class ClusterSession {
         tasks.freeSlots(), site.entry().status(keys, services.storeProblem()), keys);
   }
 
-  /** Joins the cluster in the background. The {@link AgentStatus} shows the result. */
+  /** Joins the cluster in the background. The {@link AgentLifecycleStatus} shows the result. */
   @SuppressWarnings("checkstyle:IllegalCatch") // A bug must stop the agent, not just this thread.
   void start() {
     joining.once(
@@ -193,7 +195,7 @@ final class ClusterSession {
     watch.restWhen(reporter.idleState()::isResting);
     // Start certificate renewal first: the steps below may wait months for a software upgrade.
     renewal.ifPresent(CertificateRenewal::start);
-    if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
+    if (services.admission().verdict() == StoreAcceptanceTracker.Verdict.UNKNOWN) {
       status.waiting(services.directives().whyNoStore());
     }
     site.entry().await(services.admission(), status::waiting);
@@ -253,8 +255,8 @@ final class ClusterSession {
                 site.time(),
                 Clock.systemUTC())
             .observedBy(message -> renewal.ifPresent(own -> own.onDirective(message)));
-    AddressListener addresses = services.addressListener(directives);
-    checks.repeat(AddressListener.REFRESH, AddressListener.REFRESH, addresses::refresh);
+    AgentRegistryUpdater addresses = services.addressListener(directives);
+    checks.repeat(AgentRegistryUpdater.REFRESH, AgentRegistryUpdater.REFRESH, addresses::refresh);
     read(Topics.DIRECTIVES, addresses);
   }
 
@@ -346,7 +348,8 @@ final class ClusterSession {
   }
 
   /**
-   * Unregisters and fails the agent after its store has disappeared. Otherwise the agent would report existing images as missing.
+   * Unregisters and fails the agent after its store has disappeared. Otherwise the agent would
+   * report existing images as missing.
    */
   private void storeLost() {
     // Ignore a removed region: its store only seems lost, as the cluster no longer accepts it.

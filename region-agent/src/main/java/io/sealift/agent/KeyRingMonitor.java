@@ -8,7 +8,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.RandomIdSource;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.message.KeyProtection;
-import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingDifferences;
 import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.schedule.BackgroundScheduler;
@@ -34,12 +34,13 @@ final class KeyRingMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingMonitor.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  // How often the key ring is reported until a coordinator accepts it. The interval is short, because a Kafka broker may hold back one response until the next is ready.
+  // How often the key ring is reported until a coordinator accepts it. The interval is short,
+  // because a Kafka broker may hold back one response until the next is ready.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * The number of checks after which an unchanged, healthy key ring is reported again, because the journal may have been
-   * lost.
+   * The number of checks after which an unchanged, healthy key ring is reported again, because the
+   * journal may have been lost.
    */
   private static final int QUIET_CHECKS = 15;
 
@@ -68,7 +69,9 @@ final class KeyRingMonitor implements AutoCloseable {
   }
 
   /**
-   * Waits until a coordinator has accepted the key ring as the region's, and starts the periodic checks. Call this after the store was accepted, because only then have all directives about the key ring arrived.
+   * Waits until a coordinator has accepted the key ring as the region's, and starts the periodic
+   * checks. Call this after the store was accepted, because only then have all directives about the
+   * key ring arrived.
    *
    * @throws KmsException if the directory does not hold the region's ring
    */
@@ -128,7 +131,8 @@ final class KeyRingMonitor implements AutoCloseable {
     try {
       report(check(false));
     } catch (KmsException e) {
-      // Log only at debug level, because the status of the store or of Vault already shows the outage.
+      // Log only at debug level, because the status of the store or of Vault already shows the
+      // outage.
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("key ring cannot be checked");
     }
   }
@@ -182,7 +186,7 @@ final class KeyRingMonitor implements AutoCloseable {
    */
   private KeyRingChecked check(boolean starting) throws KmsException {
     KeyRingAccepted accepted = known.ring();
-    Optional<KeyRingFindings> found = Optional.empty();
+    Optional<KeyRingDifferences> found = Optional.empty();
     Optional<String> problem = Optional.empty();
     Optional<String> signer = Optional.empty();
     try {
@@ -193,7 +197,7 @@ final class KeyRingMonitor implements AutoCloseable {
         ring.create(new RandomIdSource());
       }
       if (ring.exists()) {
-        KeyRingFindings findings = ring.check();
+        KeyRingDifferences findings = ring.check();
         found = Optional.of(findings);
         signer = Optional.of(ring.backupSigner());
         if (accepted.ringId().filter(id -> !id.equals(findings.ringId())).isPresent()) {
@@ -226,7 +230,9 @@ final class KeyRingMonitor implements AutoCloseable {
   }
 
   /**
-   * Whether a new key ring may be created. The region must have none yet. Its store must also be empty, because a new ring cannot decrypt existing snapshots, unless an administrator has declared the old ring lost.
+   * Whether a new key ring may be created. The region must have none yet. Its store must also be
+   * empty, because a new ring cannot decrypt existing snapshots, unless an administrator has
+   * declared the old ring lost.
    */
   private boolean mayCreate(KeyRingAccepted accepted) {
     return accepted.ringId().isEmpty()

@@ -2,15 +2,21 @@ package io.sealift.agent;
 
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.StoreMarker;
 import io.sealift.model.RandomIdSource;
 
-/** An open store, with the facts found at the agent's start: its identity marker, whether it was empty, and whether it supports conditional writes. */
+/**
+ * An open store, with the facts found at the agent's start: its identity marker, whether it was
+ * empty, and whether it supports conditional writes.
+ */
 record OpenedStore(
-    StoreMarker marker, SegmentStore store, boolean wasEmpty, boolean hasConditions) {
+    StoreIdentityFile marker, SegmentStore store, boolean wasEmpty, boolean hasConditions) {
 
-  /** Checks the location and opens its store. Writes a new {@link StoreMarker} if there is no store yet. */
+  /**
+   * Checks the location and opens its store. Writes a new {@link StoreIdentityFile} if there is no
+   * store yet.
+   */
   static OpenedStore at(StoreLocation location, RegionAgentSettings settings)
       throws StoreException {
     boolean isChecked = true;
@@ -23,10 +29,12 @@ record OpenedStore(
       isChecked = false;
     }
     return new OpenedStore(
-        StoreMarker.open(location, settings.region(), new RandomIdSource()),
+        StoreIdentityFile.open(location, settings.region(), new RandomIdSource()),
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
-        // Several agents on one bucket need both conditional writes and Vault. If the bucket could not be tested and Vault is not configured, assume conditional writes, so that the status names Vault as the missing part.
+        // Several agents on one bucket need both conditional writes and Vault. If the bucket could
+        // not be tested and Vault is not configured, assume conditional writes, so that the status
+        // names Vault as the missing part.
         location.sharedFiles().isPresent() || (!isChecked && settings.keys().vault().isEmpty()));
   }
 }

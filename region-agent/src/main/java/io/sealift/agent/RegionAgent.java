@@ -8,14 +8,14 @@ import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
-import io.sealift.agent.server.HostHandler;
-import io.sealift.agent.site.HostAccess;
-import io.sealift.agent.site.HostService;
-import io.sealift.agent.site.ViewProofReporter;
+import io.sealift.agent.server.HostApiHandler;
+import io.sealift.agent.site.HostAuthorizer;
+import io.sealift.agent.site.RebuildEvidenceReporter;
+import io.sealift.agent.site.SiteViewService;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.file.StoreLock;
+import io.sealift.agent.store.file.AgentIdLock;
 import io.sealift.blocks.transfer.NativeLibraries;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.operations.audit.AuditTrail;
@@ -53,7 +53,7 @@ public final class RegionAgent implements AutoCloseable {
 
   private final CoordinatorTime time = new CoordinatorTime(Clock.systemUTC(), new MonotonicClock());
   private final Duration stopGrace;
-  private final AgentStatus status;
+  private final AgentLifecycleStatus status;
   private final AuditTrail audit;
   private final AgentServices services;
   private final StoreRegistration entry;
@@ -61,7 +61,7 @@ public final class RegionAgent implements AutoCloseable {
   private final RegionKeyRing keyRing;
   private final KeyRingMonitor keyRingWatch;
   private final KafkaReporter reporter;
-  private final HostService hosts;
+  private final SiteViewService hosts;
   private final ClusterSession session;
   private final AgentDiagnostics doctor;
 
@@ -70,7 +70,7 @@ public final class RegionAgent implements AutoCloseable {
       Telemetry telemetry,
       AuditTrail audit,
       UnaryOperator<Reporter> reports,
-      AgentStatus status,
+      AgentLifecycleStatus status,
       AgentDiagnostics doctor)
       throws StoreException, IOException {
     Clock clock = Clock.systemUTC();
@@ -108,12 +108,12 @@ public final class RegionAgent implements AutoCloseable {
     this.keyRingWatch =
         new KeyRingMonitor(settings, keyRing, knownKeys, reporter::sendBestEffort, entry::isEmpty);
 
-    HostAccess access = new HostAccess(settings.region(), time, new MonotonicClock());
+    HostAuthorizer access = new HostAuthorizer(settings.region(), time, new MonotonicClock());
     access.cutOffWhen(status.health()::isUnreachable);
-    Reporter ofWork = reports.apply(new ViewProofReporter(reporter, access));
+    Reporter ofWork = reports.apply(new RebuildEvidenceReporter(reporter, access));
     this.services = servicesOrClose(settings, telemetry, ofWork, access);
     this.hosts =
-        new HostService(
+        new SiteViewService(
             stateOwner(settings), access, keyRing.keyService(), knownKeys, reporter::report);
     if (services.slots() < settings.limits().slots()) {
       LOGGER
@@ -133,7 +133,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private AgentServices servicesOrClose(
-      RegionAgentSettings settings, Telemetry telemetry, Reporter reports, HostAccess access)
+      RegionAgentSettings settings, Telemetry telemetry, Reporter reports, HostAuthorizer access)
       throws StoreException {
     boolean made = false;
     try {
@@ -141,7 +141,7 @@ public final class RegionAgent implements AutoCloseable {
       Kms kms = keyService(settings, telemetry);
       var parts =
           new AgentServices.Dependencies(
-              kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
+              kms, reports, new HostApiHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
           new AgentServices(settings, entry.opened(), parts, telemetry, this::whyNotReady);
       made = true;
@@ -154,11 +154,11 @@ public final class RegionAgent implements AutoCloseable {
     }
   }
 
-  private HostService.StateOwner stateOwner(RegionAgentSettings settings) {
-    return new HostService.StateOwner(
-        new AgentName(settings.region(), settings.agentId()),
+  private SiteViewService.StateOwner stateOwner(RegionAgentSettings settings) {
+    return new SiteViewService.StateOwner(
+        new QualifiedAgentId(settings.region(), settings.agentId()),
         services.admission().identity().storeId(),
-        StoreLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
+        AgentIdLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
         services.endpoints()::ports);
   }
 
@@ -186,7 +186,8 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   /**
-   * Starts an agent that sends its task reports through the decorator {@code reports}, and returns when it takes tasks. Tests use this to simulate a hostile agent.
+   * Starts an agent that sends its task reports through the decorator {@code reports}, and returns
+   * when it takes tasks. Tests use this to simulate a hostile agent.
    *
    * @throws StoreException if the store is not the region's, or this agent is running already
    * @throws KmsException if the key ring is not the region's, or no password opens it
@@ -194,7 +195,8 @@ public final class RegionAgent implements AutoCloseable {
   public static RegionAgent start(
       RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
-    var status = new AgentStatus(new KafkaHealth(telemetry.registry()), line -> {}, line -> {});
+    var status =
+        new AgentLifecycleStatus(new KafkaHealth(telemetry.registry()), line -> {}, line -> {});
     return start(
         settings,
         telemetry,
@@ -208,7 +210,7 @@ public final class RegionAgent implements AutoCloseable {
       RegionAgentSettings settings,
       Telemetry telemetry,
       UnaryOperator<Reporter> reports,
-      AgentStatus status,
+      AgentLifecycleStatus status,
       CompletableFuture<?> started,
       AgentDiagnostics doctor)
       throws StoreException, KmsException, IOException {
@@ -239,7 +241,9 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   /**
-   * Starts an agent. Returns when it takes tasks, or when it serves hosts from its saved view because it cannot join the cluster now. It then joins in the background, and {@link #failure} reports a refusal.
+   * Starts an agent. Returns when it takes tasks, or when it serves hosts from its saved view
+   * because it cannot join the cluster now. It then joins in the background, and {@link #failure}
+   * reports a refusal.
    *
    * @param waits receives the agent's state in one line, until it serves hosts
    * @param serves receives the state from then on
@@ -254,7 +258,7 @@ public final class RegionAgent implements AutoCloseable {
       Consumer<String> waits,
       Consumer<String> serves)
       throws StoreException, KmsException, IOException {
-    var status = new AgentStatus(new KafkaHealth(telemetry.registry()), waits, serves);
+    var status = new AgentLifecycleStatus(new KafkaHealth(telemetry.registry()), waits, serves);
     status.waiting("opening the store and the key ring");
     var started = CompletableFuture.anyOf(status.joined(), status.servesAlone());
     var doctor = new AgentDiagnostics(settings, status);
@@ -289,7 +293,7 @@ public final class RegionAgent implements AutoCloseable {
     }
   }
 
-  private void checkWrites(StoreLock lock) {
+  private void checkWrites(AgentIdLock lock) {
     if (!lock.upgradeToExclusive()) {
       status
           .failure()

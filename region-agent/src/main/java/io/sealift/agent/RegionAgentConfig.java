@@ -151,14 +151,15 @@ public final class RegionAgentConfig {
 
   /** All settings, for the reference page. */
   public static final List<ConfigKey<?>> KEYS =
-      Stream.of(OWN_KEYS, BucketConfig.KEYS, KeyConfig.KEYS, AuditSettings.KEYS)
+      Stream.of(OWN_KEYS, BucketConfig.KEYS, KeyRingConfig.KEYS, AuditSettings.KEYS)
           .flatMap(List::stream)
           .toList();
 
   private static final CertificateSettings MANAGEMENT_TLS =
       new CertificateSettings(MANAGEMENT_CERTIFICATE, MANAGEMENT_KEY);
 
-  // Only the management port is checked for clear-text exposure: the block port serves encrypted blocks, and the control port
+  // Only the management port is checked for clear-text exposure: the block port serves encrypted
+  // blocks, and the control port
   // always uses TLS.
   private static final List<ConfigCheck> CHECKS =
       List.of(
@@ -166,7 +167,7 @@ public final class RegionAgentConfig {
           new ExposedPortCheck(MANAGEMENT_BIND, MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
           BucketConfig.notIn(STORE),
           BucketConfig::problems,
-          KeyConfig::problems,
+          KeyRingConfig::problems,
           KafkaSettings.exposure(BOOTSTRAP));
 
   private RegionAgentConfig() {}
@@ -182,8 +183,8 @@ public final class RegionAgentConfig {
   }
 
   /**
-   * Reads all settings from a file and the environment, but does not check the management certificate, because a backup or a
-   * restore must work without it.
+   * Reads all settings from a file and the environment, but does not check the management
+   * certificate, because a backup or a restore must work without it.
    *
    * @throws ConfigException with every problem that was found
    */
@@ -202,7 +203,7 @@ public final class RegionAgentConfig {
         new KafkaSettings(values.get(BOOTSTRAP), values.passThrough()),
         values.get(STORE),
         BucketConfig.of(values),
-        KeyConfig.of(values.get(KEY_RING), values),
+        KeyRingConfig.of(values.get(KEY_RING), values),
         values.get(BIND),
         values.find(ADVERTISED).orElse(values.get(BIND)),
         new RegionAgentSettings.Ports(

@@ -3,7 +3,7 @@ package io.sealift.agent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.intake.IdleState;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.file.DirectoryLocation;
@@ -38,7 +38,7 @@ public record RegionAgentSettings(
     KafkaSettings kafka,
     Path storeDirectory,
     Optional<BucketSettings> bucket,
-    KeySettings keys,
+    KeyRingSettings keys,
     String bindHost,
     String advertisedHost,
     Ports ports,
@@ -52,7 +52,8 @@ public record RegionAgentSettings(
   }
 
   /**
-   * Returns the directory or bucket of the region's store, which the caller must close. Requests to a bucket are counted in {@code meters}.
+   * Returns the directory or bucket of the region's store, which the caller must close. Requests to
+   * a bucket are counted in {@code meters}.
    *
    * @throws StoreException if no S3 client can be created from the settings of the bucket
    */
@@ -88,7 +89,8 @@ public record RegionAgentSettings(
   public record Management(String bindHost, Optional<CertificateFiles> certificate) {}
 
   /**
-   * The ports to listen on, where 0 means any free port, and the external ports to advertise if a router does port forwarding.
+   * The ports to listen on, where 0 means any free port, and the external ports to advertise if a
+   * router does port forwarding.
    */
   public record Ports(
       int block,

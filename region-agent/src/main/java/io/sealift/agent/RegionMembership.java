@@ -1,10 +1,10 @@
 package io.sealift.agent;
 
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
 import io.sealift.model.FailureCode;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentMessage.IdClaimed;
 import io.sealift.protocol.message.Endpoint;
@@ -24,14 +24,15 @@ final class RegionMembership {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionMembership.class);
   private static final int QUIET_CLAIMS = 3;
 
-  private final AgentName own;
-  private final SourceAgents sources;
+  private final QualifiedAgentId own;
+  private final SourceAgentSelector sources;
   private final Optional<String> singleAgentReason;
   private final String machine;
   private boolean isGranted;
   private Optional<Endpoint> heldAt = Optional.empty();
 
-  RegionMembership(AgentName own, SourceAgents sources, StoreStatus store, String machine) {
+  RegionMembership(
+      QualifiedAgentId own, SourceAgentSelector sources, StoreStatus store, String machine) {
     this.own = own;
     this.sources = sources;
     this.singleAgentReason = store.singleAgentReason().map(UntrustedText::text);
@@ -56,7 +57,10 @@ final class RegionMembership {
     return isGranted;
   }
 
-  /** Asks the coordinators repeatedly to assign the agent's id to this machine, and returns when they have. The assignment survives a restart of the agent. */
+  /**
+   * Asks the coordinators repeatedly to assign the agent's id to this machine, and returns when
+   * they have. The assignment survives a restart of the agent.
+   */
   synchronized void awaitId(
       Supplier<Endpoint> address, Consumer<IdClaimed> claims, Consumer<String> waits)
       throws InterruptedException {
@@ -96,7 +100,8 @@ final class RegionMembership {
   }
 
   /**
-   * Returns why this agent must stop, if it must: another machine has taken its id, or the region supports only one agent and an agent with a smaller id is running.
+   * Returns why this agent must stop, if it must: another machine has taken its id, or the region
+   * supports only one agent and an agent with a smaller id is running.
    */
   synchronized Optional<String> reasonToStop() {
     return isGranted

@@ -1,10 +1,10 @@
 package io.sealift.agent;
 
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreSpace;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the store's free space and health, and caches them for the heartbeat and the metrics. So a hung store cannot block the heartbeat and make the agent seem dead. Thread-safe.
+ * Polls the store's free space and health, and caches them for the heartbeat and the metrics. So a
+ * hung store cannot block the heartbeat and make the agent seem dead. Thread-safe.
  */
 final class StoreMonitor {
   static final Duration PERIOD = Duration.ofSeconds(2);
@@ -48,17 +49,20 @@ final class StoreMonitor {
       }
       // A full or read-only disk can still be read, and is reported separately as a write problem.
       failure =
-          WriteRefusal.ofDisk(e).isPresent()
+          WriteFailureCause.ofDisk(e).isPresent()
               ? Optional.empty()
               : Optional.ofNullable(e.getMessage());
     }
     silentSeconds.set(0);
   }
 
-  /** Calls {@code lost} when the directory no longer holds the store that the journal records for this region. */
-  void check(StoreAdmission admission, Runnable lost) {
+  /**
+   * Calls {@code lost} when the directory no longer holds the store that the journal records for
+   * this region.
+   */
+  void check(StoreAcceptanceTracker admission, Runnable lost) {
     try {
-      if (!store.checkHealth() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {
+      if (!store.checkHealth() || admission.verdict() != StoreAcceptanceTracker.Verdict.ACCEPTED) {
         lost.run();
       }
     } catch (StoreException e) {

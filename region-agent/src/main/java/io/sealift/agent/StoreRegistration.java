@@ -3,11 +3,11 @@ package io.sealift.agent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.kms.local.KeyRingLocation;
-import io.sealift.agent.store.StoreAdmission;
-import io.sealift.agent.store.StoreAdmission.Verdict;
+import io.sealift.agent.store.StoreAcceptanceTracker;
+import io.sealift.agent.store.StoreAcceptanceTracker.Verdict;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.StoreMarker;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.StoreOffered;
@@ -32,10 +32,14 @@ import org.slf4j.LoggerFactory;
 final class StoreRegistration implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreRegistration.class);
 
-  // How often the agent asks the coordinators to accept its store. The interval is short, because a Kafka broker may hold back a response for up to two seconds unless another one follows.
+  // How often the agent asks the coordinators to accept its store. The interval is short, because a
+  // Kafka broker may hold back a response for up to two seconds unless another one follows.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
-  /** How many times the agent asks the coordinators to accept a store that is marked with another cluster's id, before its start fails. */
+  /**
+   * How many times the agent asks the coordinators to accept a store that is marked with another
+   * cluster's id, before its start fails.
+   */
   private static final int FOREIGN_OFFERS = 20;
 
   private final RegionAgentSettings settings;
@@ -45,7 +49,10 @@ final class StoreRegistration implements AutoCloseable {
   private final OpenedStore opened;
   private final WritabilityMonitor writes;
 
-  /** Checks and opens the store. If the store is unusable, notifies the coordinators and then throws. */
+  /**
+   * Checks and opens the store. If the store is unusable, notifies the coordinators and then
+   * throws.
+   */
   StoreRegistration(RegionAgentSettings settings, KafkaReporter reporter, MeterRegistry meters)
       throws StoreException {
     this.settings = settings;
@@ -55,7 +62,8 @@ final class StoreRegistration implements AutoCloseable {
     try {
       this.opened = openWithRetries();
     } catch (StoreException e) {
-      // Report the unusable store, unless its data format is unsupported: an agent of an incompatible release must not change the cluster's state.
+      // Report the unusable store, unless its data format is unsupported: an agent of an
+      // incompatible release must not change the cluster's state.
       if (DataFormat.refusalIn(e).isEmpty()) {
         offer(Optional.empty());
       }
@@ -112,9 +120,9 @@ final class StoreRegistration implements AutoCloseable {
   }
 
   /** Waits until a coordinator has accepted the store. Fails if the region has another store. */
-  void await(StoreAdmission admission, Consumer<String> waits)
+  void await(StoreAcceptanceTracker admission, Consumer<String> waits)
       throws StoreException, InterruptedException {
-    StoreMarker marker = opened.marker();
+    StoreIdentityFile marker = opened.marker();
     Verdict verdict = admission.verdict();
     for (int offers = 0;
         verdict == Verdict.UNKNOWN
@@ -127,7 +135,8 @@ final class StoreRegistration implements AutoCloseable {
       offer(Optional.of(marker.identity()));
       throw new StoreException(FailureCode.STORE_FAILED, refusal(verdict));
     }
-    // Retry until the store's marker file records the cluster's id, because no task may start before that. The agent serves its hosts meanwhile.
+    // Retry until the store's marker file records the cluster's id, because no task may start
+    // before that. The agent serves its hosts meanwhile.
     for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
       try {
         marker.recordCluster(admission.identity());

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.patch.PatchWriter;
-import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.store.TransferCache;
@@ -64,7 +64,7 @@ class BadPatchTest extends WithTwoVersions {
         kind == PatchKind.SHARED
             ? versions.sharedPatch(0)
             : spare.patch(NEW, 0, "pages_south_" + OLD);
-    byte[] secret = new DeltaBases(TwoVersions.snapshots(cluster.north)).secret(KEPT, kind);
+    byte[] secret = new DeltaBaseProvider(TwoVersions.snapshots(cluster.north)).secret(KEPT, kind);
     BlockHashes hashes = new TestDisk(ONE, claimed).hashes(0);
     List<PatchHead.WindowLocation> places = new ArrayList<>();
     try (OpenedSnapshot opened = TwoVersions.snapshots(cluster.north).open(NEW);

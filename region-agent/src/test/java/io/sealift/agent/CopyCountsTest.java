@@ -9,8 +9,8 @@ import io.sealift.agent.envelope.SegmentOpener;
 import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.model.AttemptId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyReference;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
@@ -123,7 +123,7 @@ class CopyCountsTest {
   @Test
   void sealingAndOpeningABlockAllocatesNothingOfItsSize() throws Exception {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    SealContext content = new SealContext(new SealId(SealId.PREFIX + "counts"), GEOMETRY);
+    SealContext content = new SealContext(new DataKeyId(DataKeyId.PREFIX + "counts"), GEOMETRY);
     byte[] plain = new byte[BLOCK];
     byte[] sealed = new byte[BLOCK];
     byte[] salt = new byte[32];

@@ -19,7 +19,6 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.PreparedSnapshot;
@@ -29,6 +28,7 @@ import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.ReportMessage.TargetPrepared;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.SnapshotCommit;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
@@ -59,7 +59,8 @@ import java.util.Set;
 
 /** Plays the coordinator for real regions: its ticket key, and the tasks of each transfer. */
 final class FakeCoordinator implements AutoCloseable {
-  static final CatalogText CATALOG = new CatalogText("{\"name\":\"payroll\"}");
+  static final SerializedCatalogEntry CATALOG =
+      new SerializedCatalogEntry("{\"name\":\"payroll\"}");
   static final AccountId ACCOUNT = new AccountId("acme");
   final TestRegion north;
   TestRegion south;

@@ -13,8 +13,8 @@ import io.sealift.protocol.message.ReportMessage.AttemptFailed;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.Hashes;
@@ -174,7 +174,8 @@ class ForgedBytesTest {
     forge(cluster.north, SOURCE, forgery);
     String manifest =
         Hashes.sha256Hex(Files.readAllBytes(FakeCoordinator.manifest(cluster.north, SOURCE)));
-    SnapshotCheck check = new SnapshotCheck(SOURCE, manifest, plan.digest(), 0, 2);
+    SnapshotVerificationRange check =
+        new SnapshotVerificationRange(SOURCE, manifest, plan.digest(), 0, 2);
 
     ReportMessage report =
         cluster.north.run(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
-import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.model.AgentId;
@@ -109,10 +109,10 @@ class GrantCertificateTest {
                     cluster.north.registration().certificateSha256(), shown))
             .build();
     HttpRequest request =
-        FakeCoordinator.request(cluster.north, SourceClient.GRANTS, ticket)
+        FakeCoordinator.request(cluster.north, SourceControlPortClient.GRANTS, ticket)
             .header(
                 SignedCall.HEADER,
-                signer.header(new SignedCall("POST", SourceClient.GRANTS, ticket)))
+                signer.header(new SignedCall("POST", SourceControlPortClient.GRANTS, ticket)))
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     return client.send(request, HttpResponse.BodyHandlers.ofByteArray());
@@ -125,8 +125,9 @@ class GrantCertificateTest {
   }
 
   private HttpResponse<byte[]> manifest(String snapshot, String signedPath) throws Exception {
-    String path = SourceClient.MANIFESTS + snapshot;
-    SignedCall call = new SignedCall("GET", SourceClient.MANIFESTS + signedPath, pullTicket);
+    String path = SourceControlPortClient.MANIFESTS + snapshot;
+    SignedCall call =
+        new SignedCall("GET", SourceControlPortClient.MANIFESTS + signedPath, pullTicket);
     return FakeCoordinator.call(
         cluster.north,
         FakeCoordinator.request(cluster.north, path, pullTicket)

@@ -22,10 +22,10 @@ import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskPassphrase;
 import io.sealift.protocol.view.HostApi.NewDiskKey;
-import io.sealift.protocol.view.HostProof;
 import io.sealift.security.signature.AccessKey;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -70,7 +70,7 @@ class HostRequestsTest {
     HostApi.Greeting greeting =
         StrictJson.mapper().readValue(answer.body(), HostApi.Greeting.class);
     assertThat(greeting.certificateSha256()).isEqualTo(north.registration().certificateSha256());
-    proof = HostProof.of(HOST, north.region, greeting.challenge()).text();
+    proof = HostAccessKeyProof.of(HOST, north.region, greeting.challenge()).text();
   }
 
   @AfterEach
@@ -162,14 +162,14 @@ class HostRequestsTest {
 
   @Test
   void anUnknownKeyAndAWrongSecretGetTheSameAnswerAndARecord() throws Exception {
-    String challenge = HostProof.parse(proof).orElseThrow().challenge();
+    String challenge = HostAccessKeyProof.parse(proof).orElseThrow().challenge();
     for (AccessKey key :
         List.of(new AccessKey("ak-2", HOST.secret()), new AccessKey(HOST.id(), "wrong"))) {
       assertThat(
               refusal(
                   post(
                       HostApi.FIND_IMAGES,
-                      HostProof.of(key, north.region, challenge).text(),
+                      HostAccessKeyProof.of(key, north.region, challenge).text(),
                       Map.of())))
           .isEqualTo("401 the access key is unknown or disabled, or its secret is wrong");
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingLocation;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
@@ -38,7 +38,7 @@ class KeyRingMonitorTest {
             NOWHERE,
             store,
             Optional.empty(),
-            KeySettings.in(keyRing),
+            KeyRingSettings.in(keyRing),
             "127.0.0.1",
             "127.0.0.1",
             RegionAgentSettings.Ports.ANY,

@@ -17,9 +17,9 @@ import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import java.nio.file.Files;
@@ -70,8 +70,8 @@ class NewerSnapshotTest {
   }
 
   private List<SnapshotProblem> scrub(Manifest manifest) throws Exception {
-    SnapshotCheck check =
-        SnapshotCheck.of(manifest.committedAs(Files.readAllBytes(file)), plan.digest());
+    SnapshotVerificationRange check =
+        SnapshotVerificationRange.of(manifest.committedAs(Files.readAllBytes(file)), plan.digest());
     var task =
         new TaskMessage.VerifySnapshots(cluster.head(north), List.of(check), Optional.empty());
     return FakeCoordinator.expect(north.run(task), ReportMessage.SnapshotsVerified.class)

@@ -13,13 +13,13 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
-import io.sealift.agent.transfer.BlockPath;
-import io.sealift.agent.transfer.SegmentBody;
+import io.sealift.agent.transfer.BlockPortUrlPath;
+import io.sealift.agent.transfer.SegmentResponseBody;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
@@ -50,7 +50,7 @@ class PatchAccessTest extends WithTwoVersions {
   private final byte[] other = TwoVersions.random((int) SMALL.sizeBytes(), 7);
 
   /** Fetches the head of the first segment's patch, as one more agent of the south. */
-  private byte[] head(BlockPath.Kind kind, Optional<TransferTicket.PatchBase> pair)
+  private byte[] head(BlockPortUrlPath.Kind kind, Optional<TransferTicket.PatchBase> pair)
       throws FailureException {
     AgentId id = new AgentId("second");
     AgentSigner signer = new AgentSigner(id, cluster.south.services.tickets());
@@ -59,12 +59,13 @@ class PatchAccessTest extends WithTwoVersions {
         FakeCoordinator.changed(south, id, south.blockEndpoint(), signer.publicKey()));
     BlockClient.RangeRequest pull =
         new BlockClient.RangeRequest(
-            BlockPath.of(kind, NEW, 0),
+            BlockPortUrlPath.of(kind, NEW, 0),
             List.of(new ByteRange(0, HEAD)),
             cluster.pullTicket(versions.source, cluster.south, pair));
     try (BlockClient client =
             new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, new SimpleMeterRegistry());
-        SegmentBody body = client.pull(cluster.north.registration(), pull, StopSignal.NONE)) {
+        SegmentResponseBody body =
+            client.pull(cluster.north.registration(), pull, StopSignal.NONE)) {
       ByteBuffer head = ByteBuffer.allocate(HEAD);
       body.readFully(head);
       return head.array();
@@ -76,7 +77,7 @@ class PatchAccessTest extends WithTwoVersions {
    */
   private PatchHead open(byte[] head, SnapshotId dataKey, TestRegion site, PatchKind kind)
       throws FailureException {
-    byte[] secret = new DeltaBases(TwoVersions.snapshots(site)).secret(OLD, kind);
+    byte[] secret = new DeltaBaseProvider(TwoVersions.snapshots(site)).secret(OLD, kind);
     try (OpenedSnapshot opened = TwoVersions.snapshots(cluster.north).open(dataKey);
         PatchKey key =
             new PatchKey.KeyMaterial(
@@ -90,7 +91,7 @@ class PatchAccessTest extends WithTwoVersions {
   void aRegionThatOnlyClaimsTheOlderVersionCannotOpenThePatch() throws Exception {
     start(SMALL, TwoVersions::touched);
     TestRegion claimant = versions.west(other);
-    byte[] head = head(BlockPath.Kind.PATCHES, PAIR);
+    byte[] head = head(BlockPortUrlPath.Kind.PATCHES, PAIR);
 
     assertThat(open(head, NEW, cluster.south, PatchKind.SHARED).units()).hasSize(1);
     assertThatThrownBy(() -> open(head, NEW, claimant, PatchKind.SHARED))
@@ -101,7 +102,7 @@ class PatchAccessTest extends WithTwoVersions {
   @Test
   void neitherTheOlderVersionAloneNorTheSecretOfASurveyOpensThePatch() throws Exception {
     start(SMALL, TwoVersions::touched);
-    byte[] head = head(BlockPath.Kind.PATCHES, PAIR);
+    byte[] head = head(BlockPortUrlPath.Kind.PATCHES, PAIR);
 
     assertThatThrownBy(() -> open(head, KEPT, cluster.south, PatchKind.SHARED))
         .isInstanceOf(EnvelopeException.class);
@@ -116,13 +117,14 @@ class PatchAccessTest extends WithTwoVersions {
     cluster.baseAtSource = Optional.empty();
     versions.copyTo(cluster.south);
     var onlyAtSite = Optional.of(new TransferTicket.PatchBase(OLD, Optional.empty()));
-    assertThat(head(BlockPath.Kind.SURVEYED_PATCHES, onlyAtSite)).hasSize(HEAD);
+    assertThat(head(BlockPortUrlPath.Kind.SURVEYED_PATCHES, onlyAtSite)).hasSize(HEAD);
 
-    for (BlockPath.Kind kind : List.of(BlockPath.Kind.PATCHES, BlockPath.Kind.SURVEYED_PATCHES)) {
+    for (BlockPortUrlPath.Kind kind :
+        List.of(BlockPortUrlPath.Kind.PATCHES, BlockPortUrlPath.Kind.SURVEYED_PATCHES)) {
       assertThatThrownBy(() -> head(kind, Optional.empty()))
           .hasMessageEndingWith("the ticket names no older version");
     }
-    assertThatThrownBy(() -> head(BlockPath.Kind.PATCHES, onlyAtSite))
+    assertThatThrownBy(() -> head(BlockPortUrlPath.Kind.PATCHES, onlyAtSite))
         .hasMessageEndingWith("the ticket names no older version here");
   }
 
@@ -137,12 +139,12 @@ class PatchAccessTest extends WithTwoVersions {
       throws Exception {
     start(SMALL, TwoVersions::touched);
     versions.copyTo(cluster.south);
-    assertThat(head(BlockPath.Kind.PATCHES, PAIR)).hasSize(HEAD);
+    assertThat(head(BlockPortUrlPath.Kind.PATCHES, PAIR)).hasSize(HEAD);
 
     versions.changeKeyOf(version, action);
 
     assertThat(versions.sharedPatch(0)).exists();
-    assertThatThrownBy(() -> head(BlockPath.Kind.PATCHES, PAIR))
+    assertThatThrownBy(() -> head(BlockPortUrlPath.Kind.PATCHES, PAIR))
         .isInstanceOf(FailureException.class)
         .hasMessageContaining(TwoVersions.keyOf(version).value());
   }
@@ -158,7 +160,7 @@ class PatchAccessTest extends WithTwoVersions {
         new TaskMessage.DeleteSnapshots(cluster.head(cluster.north), List.of(version), List.of()));
 
     assertThat(cluster.north.spareFiles("patch.")).isEmpty();
-    assertThatThrownBy(() -> head(BlockPath.Kind.PATCHES, PAIR))
+    assertThatThrownBy(() -> head(BlockPortUrlPath.Kind.PATCHES, PAIR))
         .isInstanceOf(FailureException.class);
   }
 

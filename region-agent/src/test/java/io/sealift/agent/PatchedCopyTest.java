@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.GeneratedDataKey;
 import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.Kms;
@@ -332,7 +332,7 @@ class PatchedCopyTest extends WithTwoVersions {
     }
 
     @Override
-    public DataKeyPair generateDataKey(
+    public GeneratedDataKey generateDataKey(
         KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
       return kms.generateDataKey(key, caller, context);
     }

@@ -9,7 +9,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.DirectiveMessage.JobDirectives;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.ReportMessage;
@@ -83,7 +83,7 @@ class ReadManifestsTest {
     return pages.subList(before, pages.size());
   }
 
-  private List<FoundSnapshot> parts(TestRegion region) throws Exception {
+  private List<DiscoveredSnapshot> parts(TestRegion region) throws Exception {
     return read(region, Optional.empty()).stream()
         .flatMap(page -> page.snapshots().stream())
         .toList();
@@ -109,7 +109,7 @@ class ReadManifestsTest {
   private String problem(TestRegion region, String snapshot) throws Exception {
     List<ManifestPage> pages = read(region, Optional.empty());
     assertThat(pages.stream().flatMap(page -> page.snapshots().stream()))
-        .extracting(FoundSnapshot::snapshotId)
+        .extracting(DiscoveredSnapshot::snapshotId)
         .doesNotContain(new SnapshotId(snapshot));
     return pages.stream()
         .flatMap(page -> page.problems().stream())
@@ -164,8 +164,8 @@ class ReadManifestsTest {
         cluster.south, KeyReference.of(KEY), copy, receipts(cluster.north, source.snapshotId()));
     Map<Path, Object> before = files(cluster.south);
 
-    FoundSnapshot imported = parts(cluster.north).get(0);
-    FoundSnapshot copied = parts(cluster.south).get(0);
+    DiscoveredSnapshot imported = parts(cluster.north).get(0);
+    DiscoveredSnapshot copied = parts(cluster.south).get(0);
 
     assertThat(imported.snapshotId()).isEqualTo(source.snapshotId());
     assertThat(imported.geometry()).isEqualTo(GEOMETRY);
@@ -199,12 +199,12 @@ class ReadManifestsTest {
     cluster.imported(cluster.north, "s-a", GEOMETRY, disk);
 
     assertThat(parts(cluster.north))
-        .extracting(FoundSnapshot::snapshotId)
+        .extracting(DiscoveredSnapshot::snapshotId)
         .containsExactly(new SnapshotId("s-a"), new SnapshotId("s-b"));
     assertThat(
             read(cluster.north, Optional.of(new SnapshotId("s-a"))).stream()
                 .flatMap(page -> page.snapshots().stream()))
-        .extracting(FoundSnapshot::snapshotId)
+        .extracting(DiscoveredSnapshot::snapshotId)
         .containsExactly(new SnapshotId("s-b"));
   }
 
@@ -224,7 +224,7 @@ class ReadManifestsTest {
     assertThat(problem(cluster.north, "s-a"))
         .isEqualTo("cannot verify the manifest of snapshot s-a: not written under this data key");
     assertThat(parts(cluster.north))
-        .extracting(FoundSnapshot::snapshotId)
+        .extracting(DiscoveredSnapshot::snapshotId)
         .containsExactly(new SnapshotId("s-good"));
 
     Files.writeString(manifest, text.substring(0, 100));

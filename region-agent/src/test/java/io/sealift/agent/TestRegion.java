@@ -8,9 +8,9 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyRingLocation;
-import io.sealift.agent.kms.local.KeySettings;
-import io.sealift.agent.server.HostHandler;
-import io.sealift.agent.site.HostAccess;
+import io.sealift.agent.kms.local.KeyRingSettings;
+import io.sealift.agent.server.HostApiHandler;
+import io.sealift.agent.site.HostAuthorizer;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.agent.transfer.SentBytes;
 import io.sealift.model.AgentId;
@@ -53,7 +53,7 @@ final class TestRegion implements AutoCloseable {
   final Kms kms;
   private final AuditTrail audit;
   final AgentServices services;
-  final HostAccess access;
+  final HostAuthorizer access;
   final List<String> auditLines = new CopyOnWriteArrayList<>();
 
   /** Trusts the agent's certificate. */
@@ -82,7 +82,7 @@ final class TestRegion implements AutoCloseable {
             KafkaSettings.of("unused:9092"),
             directory.resolve("store"),
             Optional.empty(),
-            KeySettings.in(directory.resolve("keys")),
+            KeyRingSettings.in(directory.resolve("keys")),
             "127.0.0.1",
             "127.0.0.1",
             RegionAgentSettings.Ports.ANY,
@@ -91,13 +91,13 @@ final class TestRegion implements AutoCloseable {
             AuditSettings.IN_LOG);
     OpenedStore store = OpenedStore.at(settings.storeLocation(new SimpleMeterRegistry()), settings);
     this.access =
-        new HostAccess(
+        new HostAuthorizer(
             region,
             new CoordinatorTime(Clock.systemUTC(), new MonotonicClock()),
             new MonotonicClock());
     var parts =
         new AgentServices.Dependencies(
-            kms, reporter, new HostHandler(access, kms, audit, telemetry.registry()));
+            kms, reporter, new HostApiHandler(access, kms, audit, telemetry.registry()));
     this.services = new AgentServices(settings, store, parts, telemetry, Optional::empty);
     this.client =
         HttpClient.newBuilder()

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.kms.ManualTime;
 import io.sealift.agent.kms.local.KeyRingLocation;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.testing.VaultServer;
 import io.sealift.blocks.disk.Disk;
@@ -61,7 +61,7 @@ class VaultOutageIT {
   }
 
   private TestRegion region(String name, Path root) throws Exception {
-    KeySettings keys = vault.keys(name, root.resolve(name + "-keys"));
+    KeyRingSettings keys = vault.keys(name, root.resolve(name + "-keys"));
     vault.newToken(name);
     return new TestRegion(
         name, root, new KeyRingLocation(keys, Optional::empty, new SimpleMeterRegistry(), clock));

@@ -13,9 +13,9 @@ import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
-import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import java.nio.file.Files;
@@ -61,10 +61,14 @@ class VerifyTest {
   static SnapshotsVerified verified(FakeCoordinator cluster, TestRegion region, SnapshotId id)
       throws Exception {
     return (SnapshotsVerified)
-        run(cluster, region, SnapshotCheck.of(committed(region, id), cluster.planOf(id).digest()));
+        run(
+            cluster,
+            region,
+            SnapshotVerificationRange.of(committed(region, id), cluster.planOf(id).digest()));
   }
 
-  private static ReportMessage run(FakeCoordinator cluster, TestRegion region, SnapshotCheck check)
+  private static ReportMessage run(
+      FakeCoordinator cluster, TestRegion region, SnapshotVerificationRange check)
       throws Exception {
     return region.run(
         new TaskMessage.VerifySnapshots(cluster.head(region), List.of(check), Optional.empty()));
@@ -102,7 +106,8 @@ class VerifyTest {
             run(
                 cluster,
                 north,
-                SnapshotCheck.of(committed(north, ID), cluster.planOf(ID).digest(), 1, 2));
+                SnapshotVerificationRange.of(
+                    committed(north, ID), cluster.planOf(ID).digest(), 1, 2));
 
     assertThat(report.problems()).isEmpty();
     assertThat(report.plainBytes()).isEqualTo(16_384);
@@ -150,7 +155,7 @@ class VerifyTest {
             run(
                 cluster,
                 north,
-                SnapshotCheck.of(committed(north, ID), cluster.planOf(ID).digest())))
+                SnapshotVerificationRange.of(committed(north, ID), cluster.planOf(ID).digest())))
         .isInstanceOfSatisfying(
             ReportMessage.AttemptFailed.class,
             failed -> assertThat(failed.code()).isEqualTo(FailureCode.STORE_FAILED));

@@ -37,7 +37,10 @@ final class BrokerConnectionLimiter {
   /** The limit of concurrent TLS handshakes. Each handshake takes up to 100 KiB. */
   private static final int MAX_HANDSHAKES = 512;
 
-  /** How many connections a Kafka user may open per rate-limit period, from the IP addresses where it has authenticated before. */
+  /**
+   * How many connections a Kafka user may open per rate-limit period, from the IP addresses where
+   * it has authenticated before.
+   */
   private static final int USER_STARTS = 500;
 
   private static final int STRANGER_STARTS = 30;
@@ -165,7 +168,10 @@ final class BrokerConnectionLimiter {
     }
   }
 
-  /** Checks a fully received request before Kafka parses it. The check locks only the sending site's state, so other sites do not wait for the lock. */
+  /**
+   * Checks a fully received request before Kafka parses it. The check locks only the sending site's
+   * state, so other sites do not wait for the lock.
+   */
   void received(KafkaChannel channel, ByteBuffer request) {
     @Nullable SiteUsage site = sites.get(channel.principal().getName());
     if (site != null) {
@@ -183,7 +189,8 @@ final class BrokerConnectionLimiter {
         || Principals.isOfAccessKey(connection.user)) {
       SiteUsage site = sites.computeIfAbsent(connection.user, SiteUsage::new);
       if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
-        // Allow twice the limit: a connection that was shut down still counts until Kafka has answered its request and closed it.
+        // Allow twice the limit: a connection that was shut down still counts until Kafka has
+        // answered its request and closed it.
         site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
         shutDown(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
       }
@@ -207,7 +214,8 @@ final class BrokerConnectionLimiter {
     site.isAllowed = hasRules.test(user);
     site.connections.removeIf(each -> !each.key.isValid());
     site.connections.stream().filter(each -> !site.isAllowed).forEach(each -> shutDown(each.key));
-    // Charge each connection's last request to the new period too, because a half-sent request still holds its memory.
+    // Charge each connection's last request to the new period too, because a half-sent request
+    // still holds its memory.
     site.spent = site.connections.stream().mapToLong(each -> each.lastRequest).sum();
   }
 

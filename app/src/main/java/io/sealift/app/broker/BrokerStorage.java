@@ -33,7 +33,9 @@ final class BrokerStorage {
   private static final long START_BYTES = 64 << 20;
 
   /**
-   * The {@code metadata.version} with which new Kafka storage is formatted. It is pinned instead of following the Kafka library, so that the previous Sealift release can still use the storage. Decision record 36 says when to raise it.
+   * The {@code metadata.version} with which new Kafka storage is formatted. It is pinned instead of
+   * following the Kafka library, so that the previous Sealift release can still use the storage.
+   * Decision record 36 says when to raise it.
    */
   static final MetadataVersion LEVEL = MetadataVersion.IBP_4_4_IV2;
 
@@ -83,13 +85,17 @@ final class BrokerStorage {
     return storage;
   }
 
-  /** Deletes the checkpoint files that a power cut has filled with zeros. Kafka fails on such a file, but rebuilds a missing one. */
+  /**
+   * Deletes the checkpoint files that a power cut has filled with zeros. Kafka fails on such a
+   * file, but rebuilds a missing one.
+   */
   private void deleteZeroedCheckpoints() throws IOException {
     List<Path> zeroed = new ArrayList<>();
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.filter(each -> each.toString().matches(CHECKPOINTS)).toList()) {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        // A *.checkpoint file is binary, so it is damaged only if all its bytes are zero. The other files are text, where one zero byte means damage.
+        // A *.checkpoint file is binary, so it is damaged only if all its bytes are zero. The other
+        // files are text, where one zero byte means damage.
         if (file.toString().endsWith(".checkpoint") ? text.matches("\0*") : text.contains("\0")) {
           zeroed.add(file);
         }
@@ -137,8 +143,8 @@ final class BrokerStorage {
             .setPrintStream(
                 new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
             .setClusterId(Uuid.randomUuid().toString())
-            .setNodeId(BrokerSettings.NODE_ID)
-            .setControllerListenerName(BrokerSettings.CONTROLLER_LISTENER)
+            .setNodeId(KafkaServerProperties.NODE_ID)
+            .setControllerListenerName(KafkaServerProperties.CONTROLLER_LISTENER)
             .setMetadataLogDirectory(directory)
             .addDirectory(directory)
             .setReleaseVersion(LEVEL)

@@ -30,13 +30,15 @@ public record BrokerTlsSettings(Path keyStore, Path authorities) {
     settings.put("ssl.truststore.location", authorities.toString());
     settings.put("ssl.engine.factory.class", ReloadingSslEngines.class.getName());
     settings.put("ssl.client.auth", "required");
-    // Skip host name verification for the controller: its loopback address need not be in the certificate.
+    // Skip host name verification for the controller: its loopback address need not be in the
+    // certificate.
     settings.put("listener.name.controller.ssl.endpoint.identification.algorithm", "");
     settings.put("ssl.principal.mapping.rules", Principals.MAPPING_RULE);
     settings.put("authorizer.class.name", StandardAuthorizer.class.getName());
     settings.put(
         "super.users",
-        "User:%s;User:%s".formatted(Principals.broker(BrokerSettings.NODE_ID), Principals.ADMIN));
+        "User:%s;User:%s"
+            .formatted(Principals.broker(KafkaServerProperties.NODE_ID), Principals.ADMIN));
     return settings;
   }
 }

@@ -67,7 +67,7 @@ public final class EmbeddedKafka implements AutoCloseable {
    * @param port 0 for the last port if it is free, otherwise any free port
    */
   public EmbeddedKafka(Path directory, int port) {
-    this(directory, BrokerSettings.LOOPBACK, port, Optional.empty(), Optional.empty());
+    this(directory, KafkaServerProperties.LOOPBACK, port, Optional.empty(), Optional.empty());
   }
 
   private EmbeddedKafka(
@@ -84,13 +84,13 @@ public final class EmbeddedKafka implements AutoCloseable {
               new KnownClientAddresses(directory.resolve("known-addresses")));
       this.port = port == 0 ? FreePort.remembered(directory.resolve(PORT_FILE)) : port;
       this.settings =
-          BrokerSettings.of(storage.data(), host, this.port, FreePort.anyBut(this.port));
+          KafkaServerProperties.of(storage.data(), host, this.port, FreePort.anyBut(this.port));
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot start kafka in %s: %s".formatted(directory, e.getMessage()), e);
     }
     security.ifPresent(secured -> settings.putAll(secured.settings(settings)));
-    localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
+    localPort.ifPresent(local -> KafkaServerProperties.addLocalListener(settings, local));
     KafkaExitInterceptor.addListener(onFailure);
     start();
     int period = BrokerConnectionLimiter.PERIOD_SECONDS;
@@ -204,7 +204,8 @@ public final class EmbeddedKafka implements AutoCloseable {
         .atError()
         .addKeyValue("reason", shortage.orElse("its disk failed"))
         .log("kafka has stopped until its disk has free space");
-    // Interrupt this thread to skip the first wait in Kafka's shutdown: up to five minutes for its controller, which may have failed too.
+    // Interrupt this thread to skip the first wait in Kafka's shutdown: up to five minutes for its
+    // controller, which may have failed too.
     Thread.currentThread().interrupt();
     stop();
     if (Thread.interrupted()) {

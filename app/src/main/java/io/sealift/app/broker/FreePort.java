@@ -41,7 +41,8 @@ public final class FreePort {
   }
 
   /**
-   * Reserves the port by leaving a connection in TIME_WAIT on it. Linux then refuses binds without {@code SO_REUSEADDR}.
+   * Reserves the port by leaving a connection in TIME_WAIT on it. Linux then refuses binds without
+   * {@code SO_REUSEADDR}.
    */
   @SuppressWarnings("try") // The client only has to be open.
   static void reserve(int port) throws IOException {
@@ -72,7 +73,10 @@ public final class FreePort {
     }
   }
 
-  /** Returns the port saved in the file if it is free. Otherwise saves and returns another free port. */
+  /**
+   * Returns the port saved in the file if it is free. Otherwise saves and returns another free
+   * port.
+   */
   static int remembered(Path file) throws IOException {
     String last = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
     int port = preferredOrAny(parse(last));

@@ -21,7 +21,8 @@ import org.apache.kafka.common.requests.ShareFetchRequest;
 /** Finds a site's requests that would take far more of Kafka's memory than their size. */
 final class KafkaRequestFilter {
   /**
-   * The maximum size in bytes of any request other than a produce request. It also limits the total length of the partition names that one site fetches.
+   * The maximum size in bytes of any request other than a produce request. It also limits the total
+   * length of the partition names that one site fetches.
    */
   private static final int SMALL = 4 << 10;
 
@@ -67,7 +68,8 @@ final class KafkaRequestFilter {
       return request.limit() <= LARGE;
     }
     if (header.apiKey() == ApiKeys.PRODUCE) {
-      // Check the raw bytes before parsing. From version 9, byte 0 is zero if there is no transactional id, and byte 7 is the number of topics plus 1.
+      // Check the raw bytes before parsing. From version 9, byte 0 is zero if there is no
+      // transactional id, and byte 7 is the number of topics plus 1.
       return request.limit() <= LARGE
           && version >= 9
           && request.get(request.position()) == 0
@@ -80,7 +82,8 @@ final class KafkaRequestFilter {
       return false;
     }
     if (header.apiKey() == ApiKeys.SHARE_FETCH) {
-      // Allow one share group member per connection: Kafka frees only a connection's last share session, and would leak the others.
+      // Allow one share group member per connection: Kafka frees only a connection's last share
+      // session, and would leak the others.
       ShareFetchRequest fetch = ShareFetchRequest.parse(body, version);
       String member = fetch.data().memberId();
       return member.equals(members.computeIfAbsent(connection, first -> member))
@@ -93,7 +96,8 @@ final class KafkaRequestFilter {
     return true;
   }
 
-  // Refuse compressed batches here. The topics refuse them too, but only after Snappy has allocated as much memory as the batch claims to need.
+  // Refuse compressed batches here. The topics refuse them too, but only after Snappy has allocated
+  // as much memory as the batch claims to need.
   private static boolean isPlain(BaseRecords records) {
     if (!(records instanceof MemoryRecords batches)
         || StreamSupport.stream(batches.batches().spliterator(), false)
@@ -107,7 +111,8 @@ final class KafkaRequestFilter {
     return parts <= MAX_PARTS;
   }
 
-  // Limit the partitions that a site names, because Kafka's fetch session keeps each of them in memory, even if it does not exist.
+  // Limit the partitions that a site names, because Kafka's fetch session keeps each of them in
+  // memory, even if it does not exist.
   private boolean reads(Collection<?> named, int waitMillis) {
     if (!partitions.containsAll(named) && ("" + partitions + named).length() <= SMALL) {
       partitions.addAll(named);

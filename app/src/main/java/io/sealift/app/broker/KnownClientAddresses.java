@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 final class KnownClientAddresses {
   private static final Logger LOGGER = LoggerFactory.getLogger(KnownClientAddresses.class);
 
-  /** The maximum number of remembered addresses. The limit is per Kafka user, so that a user with many addresses cannot evict those of others. */
+  /**
+   * The maximum number of remembered addresses. The limit is per Kafka user, so that a user with
+   * many addresses cannot evict those of others.
+   */
   private static final int PER_USER = 8;
 
   private final Path file;

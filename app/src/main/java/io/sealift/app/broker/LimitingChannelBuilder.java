@@ -51,7 +51,8 @@ record LimitingChannelBuilder(ChannelBuilder original, BrokerConnectionLimiter g
     field(thread, "completedReceives").set(thread, requests);
     Field builder = field(thread, "channelBuilder");
     builder.set(thread, new LimitingChannelBuilder((ChannelBuilder) builder.get(thread), guard));
-    // Drop the connections that were accepted before the limiter was installed. Their clients reconnect.
+    // Drop the connections that were accepted before the limiter was installed. Their clients
+    // reconnect.
     var sockets = (java.nio.channels.Selector) field(thread, "nioSelector").get(thread);
     sockets.keys().forEach(BrokerConnectionLimiter::shutDown);
   }

@@ -26,7 +26,10 @@ final class MonotonicKafkaTime implements Time {
   private long lead;
   private long notedAt = agreedAt - LEAST_JUMP_MILLIS - 1;
 
-  /** Creates the clock. If the system time is more than a week after the broker's last run, it may be wrong, so this clock first continues from the time of that run. */
+  /**
+   * Creates the clock. If the system time is more than a week after the broker's last run, it may
+   * be wrong, so this clock first continues from the time of that run.
+   */
   MonotonicKafkaTime(Path logDirectory) {
     note = logDirectory.resolve("meta.properties").toFile();
     long lastRun = note.lastModified();

@@ -2,7 +2,7 @@ package io.sealift.app.doctor;
 
 import io.sealift.agent.diagnosis.DiagnosticState;
 import io.sealift.app.layout.Role;
-import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.cli.help.VersionCommand;
 import io.sealift.model.AgentId;
 import io.sealift.net.dial.MachineAddresses;
@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The text of {@code doctor --report}. It includes no settings file verbatim, and secrets are redacted from the whole text.
- * Confined to one thread.
+ * The text of {@code doctor --report}. It includes no settings file verbatim, and secrets are
+ * redacted from the whole text. Confined to one thread.
  */
 final class BugReport {
   /**
@@ -91,7 +91,8 @@ final class BugReport {
   }
 
   /** Collects the facts of the system, and returns the whole report. */
-  String text(List<String> checks, Map<String, String> environment, Optional<TrialLayout> trial) {
+  String text(
+      List<String> checks, Map<String, String> environment, Optional<TrialClusterLayout> trial) {
     Map<String, List<String>> all = new LinkedHashMap<>();
     all.put(
         "Sealift " + VersionCommand.version(),

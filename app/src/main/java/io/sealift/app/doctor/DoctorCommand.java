@@ -1,15 +1,15 @@
 package io.sealift.app.doctor;
 
 import io.sealift.app.layout.MachineLayout;
-import io.sealift.app.layout.TrialLayout;
-import io.sealift.cli.NativeCodeCheck;
+import io.sealift.app.layout.TrialClusterLayout;
+import io.sealift.cli.NativeTempDirectoryCheck;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.DoctorCheckFormatter;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
-import io.sealift.client.follow.FollowTimers;
-import io.sealift.client.follow.LastPassResult;
+import io.sealift.client.follow.LastFollowResult;
+import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellQuoting;
@@ -51,7 +51,7 @@ public final class DoctorCommand extends Subcommand {
 
   private final CheckRunner list = new CheckRunner();
   private final BugReport report = new BugReport();
-  private Optional<TrialLayout> trial = Optional.empty();
+  private Optional<TrialClusterLayout> trial = Optional.empty();
 
   @Option(
       names = "--dir",
@@ -137,7 +137,7 @@ public final class DoctorCommand extends Subcommand {
     if (directory == null) {
       startOnHost();
     } else {
-      TrialLayout named = new TrialLayout(directory);
+      TrialClusterLayout named = new TrialClusterLayout(directory);
       trial = Files.isDirectory(named.sites()) ? Optional.of(named) : Optional.empty();
     }
     if (roles.isServerDown()) {
@@ -154,7 +154,8 @@ public final class DoctorCommand extends Subcommand {
     Path place = Path.of(System.getProperty("java.io.tmpdir"));
     try {
       CheckResult disk = MachineChecks.disk(place, 0);
-      return disk.verdict() != CheckResult.Verdict.OK || NativeCodeCheck.allowsPrograms(place, 0)
+      return disk.verdict() != CheckResult.Verdict.OK
+              || NativeTempDirectoryCheck.allowsPrograms(place, 0)
           ? disk
           : CheckResult.failed(
               "disk",
@@ -195,13 +196,13 @@ public final class DoctorCommand extends Subcommand {
                 .findFirst()
                 .map(found -> new RegionId(found.group(1))));
       }
-      for (FollowTimers.Saved saved : FollowTimers.all()) {
-        String unit = FollowTimers.unit(saved.entry());
+      for (SystemdFollowTimers.Saved saved : SystemdFollowTimers.all()) {
+        String unit = SystemdFollowTimers.unit(saved.entry());
         Path cache = Path.of(saved.directory());
         list.add(
             SystemTools.unit(unit + ".timer")
                 .orElseGet(() -> SystemTools.stopped(unit + ".timer")));
-        LastPassResult.read(cache)
+        LastFollowResult.read(cache)
             .flatMap(pass -> pass.report().error())
             .ifPresent(
                 error ->
@@ -212,7 +213,7 @@ public final class DoctorCommand extends Subcommand {
                             "fix this cause; the timer tries again, and 'image follow' does so at"
                                 + " once")));
         list.start("disk", cache, () -> MachineChecks.disk(cache, 0));
-        startLogin(FollowTimers.variables(saved), Optional.of(saved.entry().region()));
+        startLogin(SystemdFollowTimers.variables(saved), Optional.of(saved.entry().region()));
       }
     } catch (IOException | IllegalArgumentException e) {
       list.add(
@@ -228,7 +229,7 @@ public final class DoctorCommand extends Subcommand {
           new ClusterFinder(variables).find(Optional.ofNullable(directory), Optional.empty());
       ClientSettings settings = cluster.settings();
       report.redaction().learn(settings.accessKey().secret());
-      trial = trial.or(() -> cluster.trial().map(TrialLayout::new));
+      trial = trial.or(() -> cluster.trial().map(TrialClusterLayout::new));
       if (cluster.isStopped().getAsBoolean()) {
         list.add(
             CheckResult.failed(

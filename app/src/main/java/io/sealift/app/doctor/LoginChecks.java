@@ -3,10 +3,10 @@ package io.sealift.app.doctor;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
-import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.KnownSitesCache;
 import io.sealift.client.site.SiteClient;
 import io.sealift.model.RegionId;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
@@ -43,7 +43,7 @@ record LoginChecks(
   List<CheckResult> run() throws IOException, InterruptedException {
     ApiClient client = new ApiClient(settings, TIMEOUT).withProxyOf(environment);
     Map<RegionId, List<SiteAgentJson>> sites = new TreeMap<>();
-    new SavedSites(client, environment)
+    new KnownSitesCache(client, environment)
         .known()
         .ifPresent(known -> known.sites().forEach(site -> sites.put(site.region(), site.agents())));
     List<CheckResult> results = new ArrayList<>(api(client.server()));
@@ -125,7 +125,8 @@ record LoginChecks(
               .map(LoginChecks::withRouter)
               .toList();
     }
-    // Skip the network checks behind a plain HTTP proxy, which offers no tunnel to probe. The next API request tests that proxy.
+    // Skip the network checks behind a plain HTTP proxy, which offers no tunnel to probe. The next
+    // API request tests that proxy.
     return server.forwarder().isPresent()
         ? List.of()
         : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
@@ -162,7 +163,7 @@ record LoginChecks(
     return NetworkChecks.agent(
         new NetworkChecks.AgentAddress(
             region,
-            new AgentPorts(agent.endpoint(), agent.others()),
+            new AgentDialers(agent.endpoint(), agent.others()),
             greeting.blockPort(),
             greeting.certificateSha256()),
         client.proxies());

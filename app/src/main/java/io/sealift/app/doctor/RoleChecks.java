@@ -1,13 +1,13 @@
 package io.sealift.app.doctor;
 
-import io.sealift.agent.AgentChecks;
+import io.sealift.agent.AgentHealthChecks;
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.diagnosis.DiagnosticState;
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
-import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.model.RegionId;
@@ -71,9 +71,10 @@ final class RoleChecks {
   }
 
   /**
-   * Starts the checks of each site of a trial cluster ({@code sealift up}). Ports are not checked, because a trial cluster picks them itself, and the login check shows whether it runs.
+   * Starts the checks of each site of a trial cluster ({@code sealift up}). Ports are not checked,
+   * because a trial cluster picks them itself, and the login check shows whether it runs.
    */
-  void startInTrial(TrialLayout trial) throws IOException {
+  void startInTrial(TrialClusterLayout trial) throws IOException {
     isTrial = true;
     for (RegionId region : trial.regions()) {
       startIn(trial.site(region));
@@ -89,7 +90,8 @@ final class RoleChecks {
       try {
         Properties given = file.isPresent() ? Role.read(file.get()) : new Properties();
         report.learn(given);
-        // Skip a role that is not set up. The Debian package installs a settings file for every role, but without a Kafka address.
+        // Skip a role that is not set up. The Debian package installs a settings file for every
+        // role, but without a Kafka address.
         if (!role.isSetIn(given)
             && !role.isSetIn(environment)
             && !given.containsKey("kafka.bootstrap-servers")) {
@@ -229,7 +231,7 @@ final class RoleChecks {
   }
 
   private void agent(Optional<Path> file, RegionAgentSettings settings) {
-    AgentChecks checks = new AgentChecks(settings);
+    AgentHealthChecks checks = new AgentHealthChecks(settings);
     checks.registerSecrets(report.redaction());
     Optional<DiagnosticState> notes = checks.notesFile().flatMap(DiagnosticState::read);
     notes.ifPresent(own -> report.addNotes(settings.agentId(), own));
@@ -268,7 +270,7 @@ final class RoleChecks {
     }
   }
 
-  private static List<CheckResult> ask(AgentChecks checks, boolean comparesClock)
+  private static List<CheckResult> ask(AgentHealthChecks checks, boolean comparesClock)
       throws IOException, InterruptedException {
     String ready = page(checks.settings(), "/health/ready");
     List<CheckResult> results = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.sealift.app.doctor;
 
-import io.sealift.cli.terminal.PackageUpgrade;
+import io.sealift.cli.terminal.PackageUpgradeDetector;
 import io.sealift.client.ClusterFinder;
 import io.sealift.model.ReadableTime;
 import io.sealift.protocol.message.CheckResult;
@@ -74,7 +74,7 @@ final class SystemTools {
     }
     String state = unit.getOrDefault("ActiveState", "inactive");
     String status = unit.getOrDefault("StatusText", "");
-    if (state.equals("active") && status.startsWith(PackageUpgrade.NEEDS_RESTART)) {
+    if (state.equals("active") && status.startsWith(PackageUpgradeDetector.NEEDS_RESTART)) {
       return Optional.of(
           CheckResult.failed(
               "service",
@@ -108,7 +108,9 @@ final class SystemTools {
             "fix the cause, then run: systemctl restart " + name));
   }
 
-  /** Finds the cause of a failure in a unit's log: Sealift's last error, or else systemd's first. */
+  /**
+   * Finds the cause of a failure in a unit's log: Sealift's last error, or else systemd's first.
+   */
   static String cause(String log) {
     return log.lines()
         .filter(line -> line.startsWith(ERROR))

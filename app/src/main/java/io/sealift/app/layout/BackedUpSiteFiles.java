@@ -1,7 +1,7 @@
 package io.sealift.app.layout;
 
 import io.sealift.coordinator.CoordinatorSettings;
-import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.runtime.file.Directories;
@@ -26,11 +26,13 @@ import java.util.stream.Stream;
  * @param authority the directory of the online authority, if the coordinator has one
  */
 public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path> authority)
-    implements HeadOfficeBackup.MachineFiles {
+    implements HeadOfficeBackupSource.MachineFiles {
   /** The name of the backup part with an installed site's settings. */
   public static final String SETTINGS = "settings";
 
-  /** In the backup of a trial cluster, each site's section is named by this prefix plus the region. */
+  /**
+   * In the backup of a trial cluster, each site's section is named by this prefix plus the region.
+   */
   public static final String OF_TRIAL = SETTINGS + "-";
 
   /** The name of the backup part for a certificate authority outside any site's directory. */
@@ -39,7 +41,10 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   /** The prefix of certificate files within a backup part. */
   public static final String TLS = "tls/";
 
-  /** Selects the files that a coordinator backs up: its site's settings and certificates. If it has no standard settings file, as in a container, only its certificate authority is selected. */
+  /**
+   * Selects the files that a coordinator backs up: its site's settings and certificates. If it has
+   * no standard settings file, as in a container, only its certificate authority is selected.
+   */
   public static BackedUpSiteFiles of(CoordinatorSettings coordinator, Optional<Path> config) {
     Optional<Path> site =
         config
@@ -55,14 +60,17 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   /**
    * Selects the files of all sites of a trial, because they are all on the head office's machine.
    */
-  public static BackedUpSiteFiles of(CoordinatorSettings coordinator, TrialLayout trial) {
+  public static BackedUpSiteFiles of(CoordinatorSettings coordinator, TrialClusterLayout trial) {
     return new BackedUpSiteFiles(
         coordinator.regions().stream()
             .collect(Collectors.toMap(region -> OF_TRIAL + region, trial::site)),
         coordinator.authority().map(AuthoritySettings::directory));
   }
 
-  /** Reads the files to back up. Fails if the machine has lost its settings or its authority, so that an incomplete backup cannot displace the good ones. */
+  /**
+   * Reads the files to back up. Fails if the machine has lost its settings or its authority, so
+   * that an incomplete backup cannot displace the good ones.
+   */
   @Override
   public Map<String, BackupContents> read() throws IOException {
     Map<String, BackupContents> parts = new HashMap<>();
@@ -99,7 +107,10 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
         .toList();
   }
 
-  /** Reads the files of a certificate directory, keyed by their name in the backup. Skips lock files and half-written files. */
+  /**
+   * Reads the files of a certificate directory, keyed by their name in the backup. Skips lock files
+   * and half-written files.
+   */
   public static Map<String, byte[]> certificatesIn(Path directory) throws IOException {
     Map<String, byte[]> files = new HashMap<>();
     if (Files.isDirectory(directory)) {

@@ -77,7 +77,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Makes this thread access files as the Unix user of the Debian package's services, until the result is closed. Does nothing for a custom directory, or if the process is not root.
+   * Makes this thread access files as the Unix user of the Debian package's services, until the
+   * result is closed. Does nothing for a custom directory, or if the process is not root.
    */
   public ActingUser.Scope actAsServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
@@ -85,7 +86,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Makes the services' Unix user the owner of files that an operator has copied in as root. Then makes this thread access files as that user, until the result is closed.
+   * Makes the services' Unix user the owner of files that an operator has copied in as root. Then
+   * makes this thread access files as that user, until the result is closed.
    */
   public ActingUser.Scope handOverToServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
@@ -100,7 +102,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Creates the missing directories of the machine and of its roles. Makes the services' Unix user the owner of the roles' empty directories.
+   * Creates the missing directories of the machine and of its roles. Makes the services' Unix user
+   * the owner of the roles' empty directories.
    */
   public void createDirectories(Collection<Path> ofRoles) throws IOException {
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
@@ -150,7 +153,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Writes the file only if its text differs. So on a full disk, {@code sealift up} does not fail here, but at Kafka's start, which has a more helpful error message.
+   * Writes the file only if its text differs. So on a full disk, {@code sealift up} does not fail
+   * here, but at Kafka's start, which has a more helpful error message.
    */
   public static void writeIfChanged(Path file, String text) throws IOException {
     writeIfChanged(file, text.getBytes(StandardCharsets.UTF_8));
@@ -221,7 +225,8 @@ public record MachineLayout(Path settings, Path data) {
     Map<Role, Path> files = Role.configuredIn(settings);
     String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
     if (otherHome(agent).isPresent()) {
-      // Rewrite the agent's file last: its old paths reveal the move, so the next run repeats an interrupted rewrite.
+      // Rewrite the agent's file last: its old paths reveal the move, so the next run repeats an
+      // interrupted rewrite.
       for (Path file : files.values()) {
         writeSettings(file, rewritePaths(agent, Files.readString(file)));
       }

@@ -104,7 +104,10 @@ public enum Role {
     };
   }
 
-  /** Converts invalid settings to a usage error. Each problem is prefixed with the file's name, if any. */
+  /**
+   * Converts invalid settings to a usage error. Each problem is prefixed with the file's name, if
+   * any.
+   */
   public static CommandFailure invalid(Optional<Path> file, ConfigException cause) {
     String prefix = file.map(name -> name + ": ").orElse("");
     return CommandFailure.usage(

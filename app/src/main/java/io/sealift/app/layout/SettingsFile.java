@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Edits the properties file of one role, preserving comments and unchanged lines. If the file is missing, editing starts from the Debian package's template. Confined to one thread.
+ * Edits the properties file of one role, preserving comments and unchanged lines. If the file is
+ * missing, editing starts from the Debian package's template. Confined to one thread.
  */
 public final class SettingsFile {
   public static final String STORE = "agent.store-directory";
@@ -91,7 +92,10 @@ public final class SettingsFile {
     return role.keys().stream().filter(key -> key.name().equals(name)).findFirst();
   }
 
-  /** Sets a value by replacing the setting's line, or else its commented-out example. Appends a line if neither exists. */
+  /**
+   * Sets a value by replacing the setting's line, or else its commented-out example. Appends a line
+   * if neither exists.
+   */
   public void set(String name, Object value) {
     String line = name + " = " + escaped(value.toString());
     for (String start : List.of("[ \\t]*", "#")) {

@@ -1,14 +1,14 @@
 package io.sealift.app.layout;
 
-import io.sealift.agent.KeyConfig;
+import io.sealift.agent.KeyRingConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingLocation;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.StoreMarker;
 import io.sealift.agent.store.s3.BucketConfig;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.model.AgentId;
@@ -35,13 +35,15 @@ public final class StoreAndKeySettings {
   public static final String URL = BucketConfig.URL.name();
   static final String CREDENTIALS = BucketConfig.CREDENTIALS.name();
 
-  /** The names of the S3 settings, which are removed when a region's store changes to a directory. */
+  /**
+   * The names of the S3 settings, which are removed when a region's store changes to a directory.
+   */
   public static final List<String> OF_BUCKET =
       BucketConfig.KEYS.stream().map(ConfigKey::name).toList();
 
   /** The declarations of all {@code s3.*} and {@code keys.*} settings. */
   public static final List<ConfigKey<?>> KEYS =
-      Stream.concat(BucketConfig.KEYS.stream(), KeyConfig.KEYS.stream()).toList();
+      Stream.concat(BucketConfig.KEYS.stream(), KeyRingConfig.KEYS.stream()).toList();
 
   private final ConfigValues values;
 
@@ -59,7 +61,7 @@ public final class StoreAndKeySettings {
         ConfigReader.read(
             KEYS,
             KafkaSettings.CLIENT_KEYS,
-            List.of(BucketConfig::problems, KeyConfig::problems),
+            List.of(BucketConfig::problems, KeyRingConfig::problems),
             Optional.empty(),
             variables);
   }
@@ -94,8 +96,8 @@ public final class StoreAndKeySettings {
   }
 
   /** The settings of a key ring with this directory. */
-  public KeySettings keys(Path directory) {
-    return KeyConfig.of(directory, values);
+  public KeyRingSettings keys(Path directory) {
+    return KeyRingConfig.of(directory, values);
   }
 
   public boolean hasVault() {
@@ -103,13 +105,14 @@ public final class StoreAndKeySettings {
   }
 
   /**
-   * Tests access to the region's S3 bucket and Vault, if configured. Leaves no test data behind, and fails instead of waiting if one is unreachable.
+   * Tests access to the region's S3 bucket and Vault, if configured. Leaves no test data behind,
+   * and fails instead of waiting if one is unreachable.
    *
    * @param agents how many agents will run
    * @throws IOException with one line for the user
    */
   public void check(RegionId region, int agents) throws IOException {
-    KeySettings keys = keys(Path.of(""));
+    KeyRingSettings keys = keys(Path.of(""));
     try {
       if (keys.vault().isPresent()) {
         VaultKey.check(keys.vault().get());
@@ -119,7 +122,7 @@ public final class StoreAndKeySettings {
       }
       try (StoreLocation location = RegionAgentSettings.storeLocation(Path.of(""), bucket())) {
         location.check(AgentId.of(region, 1));
-        StoreMarker.requireEmptyOrOf(location, region);
+        StoreIdentityFile.requireEmptyOrOf(location, region);
         Optional<String> reason =
             KeyRingLocation.whyNotShared(
                 location.sharedFiles().isPresent(), keys.vault().isPresent());
@@ -136,7 +139,7 @@ public final class StoreAndKeySettings {
   /** Refuses a directory with a store of another format. Its agent reports all other problems. */
   public static void requireCurrentFormat(Path store) throws IOException {
     try (StoreLocation location = RegionAgentSettings.storeLocation(store, Optional.empty())) {
-      StoreMarker.requireCurrentFormat(location);
+      StoreIdentityFile.requireCurrentFormat(location);
     } catch (StoreException e) {
       DataFormat.rethrowRefusal(e);
     }
@@ -163,7 +166,8 @@ public final class StoreAndKeySettings {
               .map(StoreIdentity::storeId);
       from = before.toString();
     } catch (StoreException e) {
-      // Skip the check, because the old store's server may be gone. The agent still refuses a wrong store.
+      // Skip the check, because the old store's server may be gone. The agent still refuses a wrong
+      // store.
       return;
     }
     try (StoreLocation after = RegionAgentSettings.storeLocation(directory, bucket())) {

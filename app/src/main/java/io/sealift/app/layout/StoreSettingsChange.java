@@ -100,9 +100,11 @@ public record StoreSettingsChange(
   }
 
   /**
-   * Runs a check on the unsaved settings. During the check, new S3 credentials are kept in a private temporary file.
- * @throws ConfigException if the new settings are invalid
- * @throws E if the check rejects the settings
+   * Runs a check on the unsaved settings. During the check, new S3 credentials are kept in a
+   * private temporary file.
+   *
+   * @throws ConfigException if the new settings are invalid
+   * @throws E if the check rejects the settings
    */
   public <T, E extends Exception> T tryOut(SettingsCheck<T, E> trial)
       throws IOException, ConfigException, E {

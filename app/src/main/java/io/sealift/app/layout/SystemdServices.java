@@ -139,7 +139,10 @@ public record SystemdServices(MachineLayout layout) {
     return new String(show.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
-  /** Writes the systemd drop-ins that let each service write the directories in its restored settings. */
+  /**
+   * Writes the systemd drop-ins that let each service write the directories in its restored
+   * settings.
+   */
   @SuppressWarnings("try") // The scope only has to be open.
   public void allowDirectories() throws IOException {
     try (ActingUser.Scope root = ActingUser.enterRoot()) {

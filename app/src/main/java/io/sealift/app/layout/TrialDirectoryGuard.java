@@ -28,7 +28,7 @@ import java.util.Optional;
  * Decides whether a command may use the directory of a trial cluster, and locks it. The directory
  * names keys, programs and addresses, so files that a stranger has planted must never be used.
  */
-public record TrialDirectoryGuard(TrialLayout trial) {
+public record TrialDirectoryGuard(TrialClusterLayout trial) {
   private static final String LOCK = "lock";
   private static final String MARK = "mark";
   private static final int MAX_MARK_BYTES = 256;
@@ -53,7 +53,10 @@ public record TrialDirectoryGuard(TrialLayout trial) {
     }
   }
 
-  /** Whether the directory belongs to another user. The owner that this user's new files get does not count as another user, because file systems such as NFS can remap owners. */
+  /**
+   * Whether the directory belongs to another user. The owner that this user's new files get does
+   * not count as another user, because file systems such as NFS can remap owners.
+   */
   private static boolean isForeign(Path directory) throws IOException {
     Path parent = Directories.of(directory);
     return Directories.isForeign(directory)
@@ -83,7 +86,9 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * Refuses the default {@code .sealift} directory, unless it is new or this user's {@code sealift up} has marked it as trusted. Ownership is no proof, because a Git checkout or an unpacked archive can contain a malicious {@code .sealift}.
+   * Refuses the default {@code .sealift} directory, unless it is new or this user's {@code sealift
+   * up} has marked it as trusted. Ownership is no proof, because a Git checkout or an unpacked
+   * archive can contain a malicious {@code .sealift}.
    *
    * @throws CommandFailure with {@code USAGE} if the directory is not trusted
    */
@@ -105,14 +110,15 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * Records that this user trusts the {@code .sealift} directory, so that later commands use it without {@code --dir}. Does nothing for a directory with another name.
+   * Records that this user trusts the {@code .sealift} directory, so that later commands use it
+   * without {@code --dir}. Does nothing for a directory with another name.
    *
    * @return a warning if the choice cannot be saved
    */
   public Optional<String> mark(Map<String, String> environment) {
     Path root = trial.root();
     try {
-      if (root.endsWith(TrialLayout.DEFAULT)
+      if (root.endsWith(TrialClusterLayout.DEFAULT)
           && receipt(environment).filter(Files::exists).isEmpty()) {
         AtomicFile.writePrivate(root.resolve(MARK), new RandomIdSource().next());
         Path receipt = receipt(environment).orElseThrow(() -> new IOException("HOME is not set"));
@@ -128,7 +134,10 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * Returns the path of the file in the user's configuration that exists if the user trusts this trial directory. Its name is a hash of the directory's location and random marker file. If the directory is a symbolic link, the link's location counts, so that a planted link to one of the user's clusters is not trusted.
+   * Returns the path of the file in the user's configuration that exists if the user trusts this
+   * trial directory. Its name is a hash of the directory's location and random marker file. If the
+   * directory is a symbolic link, the link's location counts, so that a planted link to one of the
+   * user's clusters is not trusted.
    */
   private Optional<Path> receipt(Map<String, String> environment) throws IOException {
     Path mark = trial.root().resolve(MARK);
@@ -168,7 +177,8 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * Creates the trial directory, or removes other users' access to it. Refuses a shared directory with unrelated content, such as /tmp, and a directory that contains other users' files.
+   * Creates the trial directory, or removes other users' access to it. Refuses a shared directory
+   * with unrelated content, such as /tmp, and a directory that contains other users' files.
    */
   public void makePrivate() throws IOException {
     Path root = trial.root().toAbsolutePath().normalize();
@@ -210,7 +220,9 @@ public record TrialDirectoryGuard(TrialLayout trial) {
     return Files.isSymbolicLink(directory) ? List.of() : Directories.list(directory);
   }
 
-  /** Locks the trial directory until the result is closed. Fails if a cluster already runs there. */
+  /**
+   * Locks the trial directory until the result is closed. Fails if a cluster already runs there.
+   */
   public Closeable lock() throws IOException {
     return tryLock()
         .orElseThrow(

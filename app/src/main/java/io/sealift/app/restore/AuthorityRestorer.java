@@ -1,7 +1,7 @@
 package io.sealift.app.restore;
 
 import io.sealift.app.layout.BackedUpSiteFiles;
-import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.restore.part.BackupPartRestorer;
 import io.sealift.app.restore.part.RestoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * Restores a coordinator's certificate authority, if no {@link SettingsRestorer} covers its
  * directory.
  */
-record AuthorityRestorer(Path directory) implements PartRestorer {
+record AuthorityRestorer(Path directory) implements BackupPartRestorer {
   @Override
   public String name() {
     return BackedUpSiteFiles.AUTHORITY;

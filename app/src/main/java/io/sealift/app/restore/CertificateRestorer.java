@@ -26,7 +26,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Restores a certificate directory from a backup, including the certificate authority if it was saved. In the backup, the files' names begin with {@code tls/}.
+ * Restores a certificate directory from a backup, including the certificate authority if it was
+ * saved. In the backup, the files' names begin with {@code tls/}.
  */
 record CertificateRestorer(Path directory) {
   private static final String PREFIX = BackedUpSiteFiles.TLS;
@@ -92,7 +93,10 @@ record CertificateRestorer(Path directory) {
     return restored;
   }
 
-  /** Writes a restored file. A file directly in {@code /etc/sealift/tls}, such as an operator's own certificate, is written as root, because only root can write there. */
+  /**
+   * Writes a restored file. A file directly in {@code /etc/sealift/tls}, such as an operator's own
+   * certificate, is written as root, because only root can write there.
+   */
   private void write(Path file, byte[] content) throws IOException {
     if (Directories.of(file).equals(MachineLayout.PACKAGE.certificates())) {
       MachineLayout.PACKAGE.writeSettings(file, content);

@@ -1,19 +1,19 @@
 package io.sealift.app.restore;
 
+import io.sealift.app.restore.part.BackupPartRestorer;
 import io.sealift.app.restore.part.OpenedBackup;
-import io.sealift.app.restore.part.PartRestorer;
 import io.sealift.app.restore.part.RestoreContext;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.access.RemovedRegions;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.JournalRestore;
 import io.sealift.coordinator.backup.JournalSummary;
-import io.sealift.coordinator.backup.JournalTopic;
+import io.sealift.coordinator.backup.JournalTopicClient;
+import io.sealift.coordinator.backup.KeyRingBackupBundler;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
-import io.sealift.coordinator.backup.SavedKeyRings;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Region;
@@ -22,7 +22,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.model.ReadableTime;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.RecoveryKeys;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.signature.AccessKey;
@@ -36,10 +36,10 @@ import java.util.stream.Stream;
 
 /** Restores the journal, and the coordinator's secrets that belong to it. */
 record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConnector kafka)
-    implements PartRestorer {
-  private static final String NAME = HeadOfficeBackup.PART;
-  private static final String SECRETS = HeadOfficeBackup.SECRETS;
-  private static final String ADMINISTRATOR = HeadOfficeBackup.ADMINISTRATOR;
+    implements BackupPartRestorer {
+  private static final String NAME = HeadOfficeBackupSource.PART;
+  private static final String SECRETS = HeadOfficeBackupSource.SECRETS;
+  private static final String ADMINISTRATOR = HeadOfficeBackupSource.ADMINISTRATOR;
 
   @Override
   public String name() {
@@ -54,8 +54,8 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
     Generation seen = seen();
     JournalRestore records = new JournalRestore(backup.file().toString(), backup::journal);
     try (RestoreKafkaConnector.Connection connection = kafka.open(run.replaceJournal())) {
-      JournalTopic journal = new JournalTopic(connection.settings());
-      Optional<JournalTopic.OffsetRange> extent = journal.extent();
+      JournalTopicClient journal = new JournalTopicClient(connection.settings());
+      Optional<JournalTopicClient.OffsetRange> extent = journal.extent();
       Optional<JournalSummary> present =
           !run.replaceJournal() && extent.isPresent() && extent.get().first() == 0
               ? Optional.of(journal.summary())
@@ -74,16 +74,19 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
         throw CommandFailure.refused(
             "a coordinator is running: stop all coordinators, and run this command again");
       }
-      // Recreate the topic, unless it is new and empty. If the very topic that was backed up reads as empty, its log file is truncated and accepts no records.
+      // Recreate the topic, unless it is new and empty. If the very topic that was backed up reads
+      // as empty, its log file is truncated and accepts no records.
       if (!isEmpty || savedExtent(contents).topicId().equals(extent.orElseThrow().topicId())) {
         recreate(journal, records.summary());
       }
       restoreSecrets(contents, run);
       restoreBackups(run, true);
-      // Raise the expected generation now, so that coordinators and backups refuse a half-restored journal.
+      // Raise the expected generation now, so that coordinators and backups refuse a half-restored
+      // journal.
       JournalHighWaterMark.open(files.journalMark())
           .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
-      // Save the administrator's new access key before the journal: once the journal is complete, a repeated restore creates no key.
+      // Save the administrator's new access key before the journal: once the journal is complete, a
+      // repeated restore creates no key.
       Account.StoredAccessKey key = newAdministratorKey();
       try {
         records.writeTo(journal, seen(), key, run.now());
@@ -108,7 +111,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
    * Recreates the topics. Configured regions get access at once, added regions after the restore is
    * confirmed, and removed regions never.
    */
-  private void recreate(JournalTopic journal, JournalSummary saved)
+  private void recreate(JournalTopicClient journal, JournalSummary saved)
       throws IOException, InterruptedException {
     List<Region> removed = new RemovedRegions(files.removedRegions()).read();
     journal.recreate(
@@ -123,9 +126,12 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
         replicas);
   }
 
-  /** Whether the journal in Kafka is at least as new as the backup, and as the last generation that this coordinator has seen. */
+  /**
+   * Whether the journal in Kafka is at least as new as the backup, and as the last generation that
+   * this coordinator has seen.
+   */
   private boolean isWhole(
-      JournalTopic.OffsetRange extent,
+      JournalTopicClient.OffsetRange extent,
       JournalSummary present,
       BackupContents contents,
       JournalSummary saved)
@@ -164,11 +170,15 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
     }
   }
 
-  /** Returns the contents of a backup with a {@code secrets.key} that decrypts the journal's secrets. Tries the newest backup, then the one that the user chose. */
+  /**
+   * Returns the contents of a backup with a {@code secrets.key} that decrypts the journal's
+   * secrets. Tries the newest backup, then the one that the user chose.
+   */
   private BackupContents fitting(JournalSummary journal, RestoreContext run)
       throws IOException, CommandFailure {
     for (OpenedBackup backup : List.of(run.newest(NAME), run.chosen())) {
-      if (journal.opensWith(sealer(HeadOfficeBackup.keysIn(backup.part(NAME).text(SECRETS))))) {
+      if (journal.opensWith(
+          sealer(HeadOfficeBackupSource.keysIn(backup.part(NAME).text(SECRETS))))) {
         return backup.part(NAME);
       }
     }
@@ -178,14 +188,18 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Rewrites {@code secrets.key} with the backup's keys first and the existing keys last. The existing keys cannot decrypt the journal's secrets, because a coordinator generated them after it had lost its data directory.
+   * Rewrites {@code secrets.key} with the backup's keys first and the existing keys last. The
+   * existing keys cannot decrypt the journal's secrets, because a coordinator generated them after
+   * it had lost its data directory.
    */
   private void replaceSecrets(BackupContents contents, RestoreContext run) throws IOException {
     Directories.createMissingPrivate(files.directory());
-    // Restore the administrator's access key first, because a repeated restore skips this method once secrets.key is correct.
+    // Restore the administrator's access key first, because a repeated restore skips this method
+    // once secrets.key is correct.
     restoreAdministrator(contents, run);
     List<String> all =
-        Stream.concat(HeadOfficeBackup.keysIn(contents.text(SECRETS)).stream(), secrets().stream())
+        Stream.concat(
+                HeadOfficeBackupSource.keysIn(contents.text(SECRETS)).stream(), secrets().stream())
             .distinct()
             .toList();
     AtomicFile.writePrivate(files.secrets(), String.join("\n", all) + "\n");
@@ -208,21 +222,25 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
     return JournalHighWaterMark.open(files.journalMark()).newest();
   }
 
-  /** Returns the valid keys in the coordinator's {@code secrets.key}; none if the file is missing. */
+  /**
+   * Returns the valid keys in the coordinator's {@code secrets.key}; none if the file is missing.
+   */
   private List<String> secrets() throws IOException {
     return Files.exists(files.secrets())
-        ? HeadOfficeBackup.keysIn(Files.readString(files.secrets(), StandardCharsets.ISO_8859_1))
+        ? HeadOfficeBackupSource.keysIn(
+            Files.readString(files.secrets(), StandardCharsets.ISO_8859_1))
         : List.of();
   }
 
   /**
-   * Appends the backup's keys to {@code secrets.key}. The present first key stays first, because other
-   * coordinators may have only that key.
+   * Appends the backup's keys to {@code secrets.key}. The present first key stays first, because
+   * other coordinators may have only that key.
    */
   private void restoreSecrets(BackupContents contents, RestoreContext run) throws IOException {
     List<String> present = secrets();
     List<String> all =
-        Stream.concat(present.stream(), HeadOfficeBackup.keysIn(contents.text(SECRETS)).stream())
+        Stream.concat(
+                present.stream(), HeadOfficeBackupSource.keysIn(contents.text(SECRETS)).stream())
             .distinct()
             .toList();
     if (!all.equals(present)) {
@@ -245,12 +263,16 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
     return new Account.StoredAccessKey(key.id(), sealed, true);
   }
 
-  private static JournalTopic.OffsetRange savedExtent(BackupContents contents) throws IOException {
-    return PeerJson.read(contents.bytes(HeadOfficeBackup.EXTENT), JournalTopic.OffsetRange.class);
+  private static JournalTopicClient.OffsetRange savedExtent(BackupContents contents)
+      throws IOException {
+    return ForwardCompatibleJson.read(
+        contents.bytes(HeadOfficeBackupSource.EXTENT), JournalTopicClient.OffsetRange.class);
   }
 
   /**
-   * Restores the public recovery key and the backups of the key rings. Keeps this machine's recovery key if it has replaced the backup's key, which may be stolen. Also keeps an unrelated recovery key, unless the journal is replaced.
+   * Restores the public recovery key and the backups of the key rings. Keeps this machine's
+   * recovery key if it has replaced the backup's key, which may be stolen. Also keeps an unrelated
+   * recovery key, unless the journal is replaced.
    */
   private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
     PublicRecoveryKeyFile saved = run.chosen().recovery();
@@ -263,7 +285,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
       saved.withCheckedAt(Optional.of(run.now())).write(files);
       run.report().changed(NAME, "restored " + files.recovery());
     }
-    SavedKeyRings.restore(run.chosen().parts(), files, run.now());
+    KeyRingBackupBundler.restore(run.chosen().parts(), files, run.now());
   }
 
   private Optional<RecoveryKeys> presentKeys() {

@@ -1,16 +1,16 @@
 package io.sealift.app.restore;
 
-import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.broker.KafkaAdminOptions;
 import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
-import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.restore.part.BackupPartRestorer;
 import io.sealift.app.restore.part.OpenedBackup;
-import io.sealift.app.restore.part.PartRestorer;
 import io.sealift.app.restore.part.RestoreContext;
 import io.sealift.app.restore.part.RestoreReport;
-import io.sealift.app.setup.HostOptions;
+import io.sealift.app.setup.HostOptionParser;
 import io.sealift.app.setup.ServerSetup;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.RecoveryKeyOption;
@@ -78,7 +78,7 @@ public final class RestoreCommand extends Subcommand {
   @SuppressWarnings("try") // The try block never refers to its resources.
   protected void run() throws IOException, InterruptedException, CommandFailure {
 
-    host = host == null ? null : HostOptions.ofServer(host, printout::line);
+    host = host == null ? null : HostOptionParser.ofServer(host, printout::line);
     RestoreReport report = new RestoreReport(printout, err());
     RecoveryKey key = recoveryKey.require(input());
     OpenedBackup backup = OpenedBackup.of(file(), key);
@@ -89,15 +89,15 @@ public final class RestoreCommand extends Subcommand {
                 ReadableTime.withSeconds(backup.at()),
                 QuantityFormat.age(backup.at(), Instant.now())));
     RestoreContext run = new RestoreContext(backup, replaceJournal, Instant.now(), report);
-    Installation found =
+    LocalInstallation found =
         options.installation(environment(), backup.has(BackedUpSiteFiles.SETTINGS));
     try (GracefulStop stop = GracefulStop.ofThisThread();
         ActingUser.Scope services = found.actAsServices()) {
-      Installation installation = withSettings(found, run);
+      LocalInstallation installation = withSettings(found, run);
       if (host != null) {
         move(installation, host);
       }
-      for (PartRestorer part : installation.parts()) {
+      for (BackupPartRestorer part : installation.parts()) {
         report.attempt(part.name(), () -> part.restore(run));
       }
       boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
@@ -110,7 +110,7 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /** Applies {@code --host}. Must run before the journal's restore, which connects to that host. */
-  private void move(Installation installation, String host)
+  private void move(LocalInstallation installation, String host)
       throws IOException, InterruptedException, CommandFailure {
     Optional<MachineLayout> site =
         installation.sites().stream().map(SettingsRestorer::layout).findFirst();
@@ -125,10 +125,13 @@ public final class RestoreCommand extends Subcommand {
         .forEach(printout::line);
   }
 
-  /** Restores the sites' settings, and returns the installation that they describe. On a new machine, only these settings tell which roles to restore. */
-  private Installation withSettings(Installation found, RestoreContext run)
+  /**
+   * Restores the sites' settings, and returns the installation that they describe. On a new
+   * machine, only these settings tell which roles to restore.
+   */
+  private LocalInstallation withSettings(LocalInstallation found, RestoreContext run)
       throws IOException, InterruptedException, CommandFailure {
-    Installation installation = found;
+    LocalInstallation installation = found;
     if (installation.trial().isPresent()) {
       installation = withSavedSites(installation.trial().get(), installation.options(), run);
     }
@@ -150,9 +153,11 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /**
-   * Returns the installation of a trial cluster, including the sites that are in the backup but no longer on disk. A region that was removed before the backup does not come back.
+   * Returns the installation of a trial cluster, including the sites that are in the backup but no
+   * longer on disk. A region that was removed before the backup does not come back.
    */
-  private Installation withSavedSites(TrialLayout trial, KafkaOptions kafka, RestoreContext run)
+  private LocalInstallation withSavedSites(
+      TrialClusterLayout trial, KafkaAdminOptions kafka, RestoreContext run)
       throws IOException, CommandFailure {
     Set<RegionId> regions = new TreeSet<>(trial.regions());
     run.chosen().parts().parts().keySet().stream()
@@ -167,11 +172,15 @@ public final class RestoreCommand extends Subcommand {
       Directories.createMissingPrivate(trial.sites());
       access.mark(environment()).ifPresent(line -> CommandErrorHandler.print(err(), line));
     }
-    return Installation.ofTrial(trial, regions, kafka);
+    return LocalInstallation.ofTrial(trial, regions, kafka);
   }
 
-  /** Refuses a backup of another cluster. Its sites would not work in this trial cluster, and a second head office would prevent the start. */
-  private void requireSameCluster(TrialLayout trial, Set<RegionId> regions, RestoreContext run)
+  /**
+   * Refuses a backup of another cluster. Its sites would not work in this trial cluster, and a
+   * second head office would prevent the start.
+   */
+  private void requireSameCluster(
+      TrialClusterLayout trial, Set<RegionId> regions, RestoreContext run)
       throws IOException, CommandFailure {
     CertificateRestorer own =
         new CertificateRestorer(trial.site(trial.server().orElseThrow()).certificates());

@@ -3,9 +3,9 @@ package io.sealift.app.restore;
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.app.broker.FreePort;
-import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.broker.KafkaAdminOptions;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
-import io.sealift.app.layout.TrialLayout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.net.kafka.KafkaReachability;
@@ -18,15 +18,16 @@ import java.util.Optional;
 
 /**
  * Connects a restore to the Kafka that holds the journal. If this machine has the broker, a restore
- * authenticates with the broker's certificate, and starts the broker in this process unless it is already running.
+ * authenticates with the broker's certificate, and starts the broker in this process unless it is
+ * already running.
  *
  * @param broker the settings of this machine's broker
  */
 record RestoreKafkaConnector(
     KafkaSettings coordinator,
     Optional<BrokerConfig> broker,
-    Optional<TrialLayout> trial,
-    KafkaOptions options) {
+    Optional<TrialClusterLayout> trial,
+    KafkaAdminOptions options) {
 
   /** The settings to reach Kafka. Closing stops the broker if the restore has started it. */
   record Connection(KafkaSettings settings, Closeable end) implements Closeable {

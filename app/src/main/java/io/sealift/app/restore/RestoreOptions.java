@@ -1,12 +1,12 @@
 package io.sealift.app.restore;
 
-import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.broker.KafkaAdminOptions;
 import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
-import io.sealift.app.layout.TrialLayout;
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code restore} that say how Sealift runs on this machine. */
-final class RestoreOptions implements CommandHints.SiteOption {
+final class RestoreOptions implements CommandHintFormatter.SiteOption {
 
   @Option(
       names = "--dir",
@@ -41,7 +41,7 @@ final class RestoreOptions implements CommandHints.SiteOption {
 
   private boolean isSite;
 
-  @Mixin private KafkaOptions kafka = new KafkaOptions();
+  @Mixin private KafkaAdminOptions kafka = new KafkaAdminOptions();
 
   /**
    * Finds how Sealift runs here: by the options, the environment, the working directory, and the
@@ -50,7 +50,7 @@ final class RestoreOptions implements CommandHints.SiteOption {
    *
    * @param hasSiteBackup whether a restore can bring back the settings of an installed site
    */
-  Installation installation(Map<String, String> environment, boolean hasSiteBackup)
+  LocalInstallation installation(Map<String, String> environment, boolean hasSiteBackup)
       throws IOException, CommandFailure {
     if (directory != null && !configs.isEmpty()) {
       throw CommandFailure.usage("--dir and --config: use only one of them");
@@ -62,21 +62,22 @@ final class RestoreOptions implements CommandHints.SiteOption {
       RootPathChecks.requireSafeLocation(root);
       isSite =
           !Role.configuredIn(root).isEmpty()
-              || (hasSiteBackup && !new TrialLayout(root).hasSites());
+              || (hasSiteBackup && !new TrialClusterLayout(root).hasSites());
       return isSite ? site(MachineLayout.in(root), environment) : trial(root);
     }
     if (!configs.isEmpty()
         || Role.AGENT.isSetIn(environment)
         || Role.COORDINATOR.isSetIn(environment)) {
-      return new Installation(List.of(), Optional.empty(), configs, environment, kafka);
+      return new LocalInstallation(List.of(), Optional.empty(), configs, environment, kafka);
     }
-    boolean isHere = Files.exists(TrialLayout.DEFAULT, LinkOption.NOFOLLOW_LINKS);
+    boolean isHere = Files.exists(TrialClusterLayout.DEFAULT, LinkOption.NOFOLLOW_LINKS);
     boolean isInstalled = !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
     if (hasSiteBackup || (isInstalled && !isHere)) {
       return site(MachineLayout.PACKAGE, environment);
     }
-    new TrialDirectoryGuard(new TrialLayout(TrialLayout.DEFAULT)).requireMarkedOrNew(environment);
-    return trial(TrialLayout.DEFAULT);
+    new TrialDirectoryGuard(new TrialClusterLayout(TrialClusterLayout.DEFAULT))
+        .requireMarkedOrNew(environment);
+    return trial(TrialClusterLayout.DEFAULT);
   }
 
   @Override
@@ -84,22 +85,23 @@ final class RestoreOptions implements CommandHints.SiteOption {
     return isSite;
   }
 
-  private Installation site(MachineLayout layout, Map<String, String> environment)
+  private LocalInstallation site(MachineLayout layout, Map<String, String> environment)
       throws IOException, CommandFailure {
     layout.requireCurrentFormat();
     SettingsRestorer settings = new SettingsRestorer(layout, BackedUpSiteFiles.SETTINGS);
     if (!layout.isPackage()) {
       layout.requireNotMoved();
     }
-    return new Installation(List.of(settings), Optional.empty(), List.of(), environment, kafka);
+    return new LocalInstallation(
+        List.of(settings), Optional.empty(), List.of(), environment, kafka);
   }
 
-  private Installation trial(Path root) throws IOException, CommandFailure {
-    TrialLayout trial = new TrialLayout(root);
+  private LocalInstallation trial(Path root) throws IOException, CommandFailure {
+    TrialClusterLayout trial = new TrialClusterLayout(root);
     trial.requireCurrentFormat();
     for (RegionId region : trial.regions()) {
       trial.site(region).updatePathsAfterMove();
     }
-    return Installation.ofTrial(trial, trial.regions(), kafka);
+    return LocalInstallation.ofTrial(trial, trial.regions(), kafka);
   }
 }

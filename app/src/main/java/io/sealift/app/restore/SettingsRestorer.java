@@ -4,8 +4,8 @@ import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SystemdServices;
-import io.sealift.app.layout.TrialLayout;
-import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.layout.TrialClusterLayout;
+import io.sealift.app.restore.part.BackupPartRestorer;
 import io.sealift.app.restore.part.RestoreContext;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
@@ -20,12 +20,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Restores the settings and certificates of a machine's roles, and its authority if it had one. */
-record SettingsRestorer(MachineLayout layout, String name) implements PartRestorer {
-  static SettingsRestorer of(TrialLayout trial, RegionId region) {
+record SettingsRestorer(MachineLayout layout, String name) implements BackupPartRestorer {
+  static SettingsRestorer of(TrialClusterLayout trial, RegionId region) {
     return new SettingsRestorer(trial.site(region), BackedUpSiteFiles.OF_TRIAL + region);
   }
 
-  /** Restores the missing settings and certificates. A settings file that is still the Debian package's unconfigured template counts as missing. */
+  /**
+   * Restores the missing settings and certificates. A settings file that is still the Debian
+   * package's unconfigured template counts as missing.
+   */
   @Override
   public void restore(RestoreContext run) throws IOException, CommandFailure {
     BackupContents saved = run.chosen().part(name);
@@ -50,7 +53,9 @@ record SettingsRestorer(MachineLayout layout, String name) implements PartRestor
   }
 
   /**
-   * Refuses to restore the head office's files onto a machine that is set up as another site, because they include the authority's private key. The check passes if no file would be added, as on a reinstalled head office.
+   * Refuses to restore the head office's files onto a machine that is set up as another site,
+   * because they include the authority's private key. The check passes if no file would be added,
+   * as on a reinstalled head office.
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {
@@ -69,7 +74,8 @@ record SettingsRestorer(MachineLayout layout, String name) implements PartRestor
   }
 
   /**
-   * Whether the site may be restored to another directory. Only a site of a trial cluster may, because it has no systemd services.
+   * Whether the site may be restored to another directory. Only a site of a trial cluster may,
+   * because it has no systemd services.
    */
   private boolean canMove() {
     return name.startsWith(BackedUpSiteFiles.OF_TRIAL);

@@ -2,7 +2,7 @@ package io.sealift.app.run;
 
 import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.Role;
-import io.sealift.cli.terminal.Systemd;
+import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "coordinator",
     description = {"Run a coordinator.", "Its settings come from a file and the environment."})
-public final class CoordinatorCommand extends RoleCommand {
+public final class CoordinatorCommand extends ForegroundServiceCommand {
 
   public CoordinatorCommand() {
     super(Role.COORDINATOR);
@@ -32,9 +32,9 @@ public final class CoordinatorCommand extends RoleCommand {
           Coordinator.start(
               settings,
               new Telemetry(),
-              reason -> Systemd.status("waiting: " + reason),
+              reason -> SystemdNotifier.status("waiting: " + reason),
               BackedUpSiteFiles.of(settings, config()));
-      Systemd.ready("running");
+      SystemdNotifier.ready("running");
       return new RunningRole(
           coordinator,
           new CompletableFuture<>(),

@@ -22,7 +22,8 @@ public final class ForegroundRunner {
    *     existing loggers, because the checks before a start may have created some
    */
   public static void prepare(String configuration) {
-    // Register the cipher's hook now, because the first encryption, such as a backup's, may happen during shutdown.
+    // Register the cipher's hook now, because the first encryption, such as a backup's, may happen
+    // during shutdown.
     AeadEngine.registerShutdownHook();
     // Log uncaught exceptions, so that they appear in 'region logs' and 'doctor --report'.
     Thread.setDefaultUncaughtExceptionHandler(
@@ -65,7 +66,8 @@ public final class ForegroundRunner {
     Runtime.getRuntime().exit(1);
   }
 
-  // Ends with Runtime.halt, because otherwise the exit code would be that of the signal, even after a clean stop.
+  // Ends with Runtime.halt, because otherwise the exit code would be that of the signal, even after
+  // a clean stop.
   @SuppressWarnings("IllegalCatch") // AutoCloseable declares no narrower type.
   private static void stop(AutoCloseable service, int wanted, PrintWriter err) {
     int exitCode = wanted;

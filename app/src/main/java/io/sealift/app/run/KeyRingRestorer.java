@@ -3,17 +3,17 @@ package io.sealift.app.run;
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingBackupCopy;
 import io.sealift.agent.kms.local.KeyRingLocation;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.app.layout.StoreAndKeySettings;
-import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.restore.part.BackupPartRestorer;
 import io.sealift.app.restore.part.RestoreContext;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.coordinator.backup.SavedKeyRings;
+import io.sealift.coordinator.backup.KeyRingBackupBundler;
 import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
@@ -44,8 +44,8 @@ import java.util.stream.Stream;
  * @param store the store's directory, which identifies the cluster; unused if there is a bucket
  */
 public record KeyRingRestorer(
-    RegionId region, KeySettings keys, Path store, Optional<BucketSettings> bucket)
-    implements PartRestorer {
+    RegionId region, KeyRingSettings keys, Path store, Optional<BucketSettings> bucket)
+    implements BackupPartRestorer {
   private static final long STORE_SECONDS = 10;
 
   /**
@@ -81,10 +81,12 @@ public record KeyRingRestorer(
 
   @Override
   public String name() {
-    return SavedKeyRings.PREFIX + region;
+    return KeyRingBackupBundler.PREFIX + region;
   }
 
-  /** Whether the failure is an outage of Vault or S3, rather than a problem of the key ring itself. */
+  /**
+   * Whether the failure is an outage of Vault or S3, rather than a problem of the key ring itself.
+   */
   public static boolean isOutage(IOException failure) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(cause -> cause instanceof KmsException keys && keys.isOutage());
@@ -111,9 +113,9 @@ public record KeyRingRestorer(
     return ring().filter(ring -> ring.ringId().value().equals(ringId)).isPresent();
   }
 
-  private Optional<KeyRingCopy> ring() throws IOException {
+  private Optional<KeyRingBackupCopy> ring() throws IOException {
     try (StoreLocation location = location()) {
-      return KeyRingCopy.find(place(location)).filter(ring -> ring.region().equals(region));
+      return KeyRingBackupCopy.find(place(location)).filter(ring -> ring.region().equals(region));
     }
   }
 
@@ -131,7 +133,8 @@ public record KeyRingRestorer(
   }
 
   /**
-   * Returns the id of the cluster that owns the store. The set is empty if the store names none, is damaged or hangs, so that such a store cannot block the restore of the keys.
+   * Returns the id of the cluster that owns the store. The set is empty if the store names none, is
+   * damaged or hangs, so that such a store cannot block the restore of the keys.
    */
   public Set<String> cluster() throws IOException, InterruptedException {
     FutureTask<Optional<ClusterId>> read =
@@ -155,7 +158,7 @@ public record KeyRingRestorer(
    */
   @Override
   public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
-    String saved = run.chosen().part(name()).text(SavedKeyRings.CLUSTER);
+    String saved = run.chosen().part(name()).text(KeyRingBackupBundler.CLUSTER);
     if (!saved.isEmpty() && cluster().stream().anyMatch(own -> !own.equals(saved))) {
       throw CommandFailure.refused(
           "%s belongs to another cluster than the store of region %s"
@@ -177,14 +180,16 @@ public record KeyRingRestorer(
                   : "the backup has nothing that it lacks; sealift status shows whether it is"
                       + " outdated");
     }
-    // After a journal restore, pin the backup's recovery key at this site, because the coordinator now uses that key or its successor.
+    // After a journal restore, pin the backup's recovery key at this site, because the coordinator
+    // now uses that key or its successor.
     if (run.report().needsConfirmation()) {
       PinnedRecoveryKey.besideRing(keys.directory()).pin(run.chosen().key().publicHalf());
     }
   }
 
   /**
-   * Merges the backed-up key ring that {@code sealift join} has received into the local one. Retires its key versions, so that new data is encrypted under new ones.
+   * Merges the backed-up key ring that {@code sealift join} has received into the local one.
+   * Retires its key versions, so that new data is encrypted under new ones.
    *
    * @throws CommandFailure with {@code REFUSED} if the rings cannot be merged
    * @throws IOException if the ring belongs to another region
@@ -206,9 +211,9 @@ public record KeyRingRestorer(
     boolean hasChanged = false;
     try (StoreLocation location = location()) {
       KeyRingLocation place = place(location);
-      for (KeyRingCopy copy : copies(rings, place)) {
+      for (KeyRingBackupCopy copy : copies(rings, place)) {
         Directories.createMissingPrivate(keys.directory());
-        KeyRingCopy.RestoreResult restored = copy.restoreTo(place, Instant.now());
+        KeyRingBackupCopy.RestoreResult restored = copy.restoreTo(place, Instant.now());
         restored.changes().forEach(changes);
         hasChanged |= !restored.changes().isEmpty();
         if (!restored.problems().isEmpty()) {
@@ -222,11 +227,11 @@ public record KeyRingRestorer(
     return hasChanged;
   }
 
-  private List<KeyRingCopy> copies(List<BackupContents> rings, KeyRingLocation place)
+  private List<KeyRingBackupCopy> copies(List<BackupContents> rings, KeyRingLocation place)
       throws IOException {
-    List<KeyRingCopy> copies = new ArrayList<>();
+    List<KeyRingBackupCopy> copies = new ArrayList<>();
     for (BackupContents ring : rings) {
-      KeyRingCopy copy = KeyRingCopy.of(ring.files(), place);
+      KeyRingBackupCopy copy = KeyRingBackupCopy.of(ring.files(), place);
       if (!copy.region().equals(region)) {
         throw new IOException(
             "the backup has the key ring of region %s, not of %s".formatted(copy.region(), region));

@@ -3,7 +3,7 @@ package io.sealift.app.run;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
-import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.RecentLogBuffer;
 import java.time.temporal.ChronoUnit;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
@@ -17,7 +17,8 @@ public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
     line.add(event.getInstant().truncatedTo(ChronoUnit.SECONDS) + " " + event.getLevel())
         .add(event.getFormattedMessage());
     if (event.getKeyValuePairs() != null) {
-      // Leave out audit records, which must not leave the site. They are logged only while the audit file cannot be written.
+      // Leave out audit records, which must not leave the site. They are logged only while the
+      // audit file cannot be written.
       event.getKeyValuePairs().stream()
           .filter(pair -> !pair.key.equals("audit"))
           .forEach(pair -> line.add(pair.key + "=" + pair.value));
@@ -31,6 +32,6 @@ public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
           .limit(1)
           .forEach(frame -> line.add(frame.toString()));
     }
-    RecentLog.OF_PROCESS.add(line.toString());
+    RecentLogBuffer.OF_PROCESS.add(line.toString());
   }
 }

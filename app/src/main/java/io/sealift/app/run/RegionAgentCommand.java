@@ -6,7 +6,7 @@ import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.app.layout.Role;
-import io.sealift.cli.terminal.Systemd;
+import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.telemetry.Telemetry;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
       "Run an agent of a region.",
       "Its settings come from a file and the environment."
     })
-public final class RegionAgentCommand extends RoleCommand {
+public final class RegionAgentCommand extends ForegroundServiceCommand {
 
   public RegionAgentCommand() {
     super(Role.AGENT);
@@ -33,7 +33,7 @@ public final class RegionAgentCommand extends RoleCommand {
     try {
       RegionAgent agent =
           RegionAgent.startAllowingOffline(
-              settings, new Telemetry(), Systemd::status, Systemd::ready);
+              settings, new Telemetry(), SystemdNotifier::status, SystemdNotifier::ready);
       String management = agent.managementEndpoint().toString();
       return new RunningRole(
           agent,

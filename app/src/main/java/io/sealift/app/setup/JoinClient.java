@@ -2,7 +2,7 @@ package io.sealift.app.setup;
 
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiConnectionDiagnosis;
-import io.sealift.client.PinnedCluster;
+import io.sealift.client.CertificatePinnedCluster;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.RecoveryKey;
@@ -12,7 +12,7 @@ import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinStatusJson;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.security.authority.JoinToken;
 import io.sealift.security.tls.CertificateProblem;
 import io.sealift.security.tls.ClusterSocketFactory;
@@ -31,13 +31,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Calls the coordinator's API for a machine that joins the cluster. The token goes only to a server with a certificate of the
- * authority that the token pins.
+ * Calls the coordinator's API for a machine that joins the cluster. The token goes only to a server
+ * with a certificate of the authority that the token pins.
  *
  * @param authorities the certificate authorities that the cluster trusts
  * @param key this machine's key; only its public half is sent
- * @param login the request for the user's access key. It is sent with each use of the token, because only the first use can create the access
- *     key
+ * @param login the request for the user's access key. It is sent with each use of the token,
+ *     because only the first use can create the access key
  */
 record JoinClient(
     ApiClient server,
@@ -52,8 +52,9 @@ record JoinClient(
       URI url, JoinToken token, TlsCertificate key, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      PinnedCluster cluster =
-          PinnedCluster.at(url, token::pins, environment).orElseThrow(() -> anotherAuthority(url));
+      CertificatePinnedCluster cluster =
+          CertificatePinnedCluster.at(url, token::pins, environment)
+              .orElseThrow(() -> anotherAuthority(url));
       return new JoinClient(
           cluster.server().withTimeout(TIMEOUT),
           cluster.authorities(),
@@ -147,7 +148,7 @@ record JoinClient(
                                 joined.region(),
                                 "--recovery-key",
                                 "KEYFILE")));
-    return PeerJson.read(
+    return ForwardCompatibleJson.read(
         SealedBackup.decode("the region's key ring", file)
             .content(lineKey, lineKey.publicHalf().headOffice()),
         BackupContents.class);

@@ -14,7 +14,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.model.release.NewerFormatPrefix;
+import io.sealift.model.release.NewerFormatDetector;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.kafka.KafkaReachability;
@@ -170,7 +170,7 @@ public final class JoinCommand extends Subcommand {
 
   private void setHost(SettingsFile agent) throws CommandFailure {
     if (host != null) {
-      agent.set(SettingsFile.HOST, HostOptions.host(host, "this machine"));
+      agent.set(SettingsFile.HOST, HostOptionParser.host(host, "this machine"));
     }
   }
 
@@ -197,7 +197,7 @@ public final class JoinCommand extends Subcommand {
         tokenText.equals("-")
             ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
             : tokenText;
-    Optional<NewerReleaseException> newer = NewerFormatPrefix.of(text.strip(), "sl1.");
+    Optional<NewerReleaseException> newer = NewerFormatDetector.of(text.strip(), "sl1.");
     if (newer.isPresent()) {
       throw UpgradeNeededException.toRead("the token", newer.get());
     }

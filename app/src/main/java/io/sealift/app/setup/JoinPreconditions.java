@@ -29,7 +29,8 @@ import java.util.Optional;
 record JoinPreconditions(
     SettingsFile agent, JoinStatusJson status, boolean force, boolean getsRing) {
   /**
-   * Lists which of the region's {@code store} and {@code key-ring} this machine lacks. Without {@code --force}, fails if either is missing.
+   * Lists which of the region's {@code store} and {@code key-ring} this machine lacks. Without
+   * {@code --force}, fails if either is missing.
    */
   List<String> lostParts(StoreAndKeySettings settings) throws IOException, CommandFailure {
     requireRoom(settings);
@@ -101,7 +102,10 @@ record JoinPreconditions(
         .formatted(directory, part.replace('-', ' '), region(), part, ifLost());
   }
 
-  /** Whether this machine has the region's key ring. An unreadable key ring is an error, unless {@code --force} declares it lost. */
+  /**
+   * Whether this machine has the region's key ring. An unreadable key ring is an error, unless
+   * {@code --force} declares it lost.
+   */
   private boolean hasRing(KeyRingRestorer own) throws CommandFailure {
     try {
       return own.hasRing(status.keyRingId().orElseThrow().value());

@@ -12,7 +12,8 @@ import java.util.Optional;
 /**
  * Pins the cluster's recovery key at a joining site.
  *
- * @param offered the public recovery keys that the coordinator sent; empty if it has none yet. The agent then pins the first one
+ * @param offered the public recovery keys that the coordinator sent; empty if it has none yet. The
+ *     agent then pins the first one
  * @param force whether the user allows a key that the pinned one has not signed
  */
 record RecoveryKeyPinning(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered, boolean force) {
@@ -23,8 +24,8 @@ record RecoveryKeyPinning(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered,
   }
 
   /**
-   * Refuses a recovery key that is neither the pinned key nor its signed successor, because its owner would get this site's key
-   * ring. Changes nothing.
+   * Refuses a recovery key that is neither the pinned key nor its signed successor, because its
+   * owner would get this site's key ring. Changes nothing.
    */
   RecoveryKeyPinning checked() throws IOException, CommandFailure {
     if (!force && offered.isPresent() && !pin.admits(offered.get())) {

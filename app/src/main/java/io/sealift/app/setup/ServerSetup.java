@@ -134,13 +134,17 @@ public record ServerSetup(
     return region.matches(IdFormat.NAME) ? Optional.of(new RegionId(region)) : Optional.empty();
   }
 
-  /** Returns this set-up with the host name from the broker's settings instead of the requested one. */
+  /**
+   * Returns this set-up with the host name from the broker's settings instead of the requested one.
+   */
   ServerSetup asSaved() throws IOException {
     return new ServerSetup(layout, kafka.get(BrokerConfig.HOST.name()), kafka, coordinator, agent);
   }
 
   /**
-   * Changes the head office's settings and certificates to {@link #host}, if they name another host. Stops the services first, so that an interrupted command never leaves them running with the old host name.
+   * Changes the head office's settings and certificates to {@link #host}, if they name another
+   * host. Stops the services first, so that an interrupted command never leaves them running with
+   * the old host name.
    *
    * @return lines that say what the user must do next; none without a change
    * @throws CommandFailure with {@code REFUSED} if the authority is lost, or a loopback host does

@@ -3,7 +3,7 @@ package io.sealift.app.setup;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.layout.StoreAndKeySettings;
-import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.runtime.privilege.ActingUser;
@@ -52,7 +52,7 @@ final class SetupOptions {
           "only root can set up the services: use sudo, or name a directory of your own with"
               + " --dir");
     }
-    if (directory != null && new TrialLayout(directory).hasSites()) {
+    if (directory != null && new TrialClusterLayout(directory).hasSites()) {
       throw CommandFailure.usage(
           "--dir: %s has a trial cluster; name another directory".formatted(directory));
     }
@@ -84,7 +84,9 @@ final class SetupOptions {
     return new SettingOverrides(all);
   }
 
-  /** Whether the text resembles a URL. Lenient, so that a mistyped URL is not taken as a directory. */
+  /**
+   * Whether the text resembles a URL. Lenient, so that a mistyped URL is not taken as a directory.
+   */
   private static boolean isUrl(String text) {
     return text.matches("(?s)\\w+(:|//).*");
   }

@@ -84,7 +84,8 @@ record SiteLoginStore(
   /**
    * Saves the login, and leaves all others as they are.
    *
-   * @param granted the access key, with the id from the coordinator and the secret from {@link #prepare}
+   * @param granted the access key, with the id from the coordinator and the secret from {@link
+   *     #prepare}
    */
   ClientSettings save(URI server, List<X509Certificate> trusted, AccessKey granted)
       throws IOException, CommandFailure {
@@ -129,7 +130,10 @@ record SiteLoginStore(
         .ifPresent(lines);
   }
 
-  /** Waits until the site's agent accepts the new access key, and caches the agent's address, so that the login then works without the head office. */
+  /**
+   * Waits until the site's agent accepts the new access key, and caches the agent's address, so
+   * that the login then works without the head office.
+   */
   void awaitSite(ClientSettings settings) throws InterruptedException {
     SiteRequestRouter sites =
         new SiteRequestRouter(
@@ -151,7 +155,10 @@ record SiteLoginStore(
     }
   }
 
-  /** Returns the name under which the login is saved: the region's name, plus a number if it is taken. */
+  /**
+   * Returns the name under which the login is saved: the region's name, plus a number if it is
+   * taken.
+   */
   String context() throws CommandFailure {
     Map<String, Map<String, String>> all = SavedContexts.of(environment).all();
     String free = region;

@@ -50,7 +50,8 @@ final class DeferredRegionStarter implements AutoCloseable {
   }
 
   /**
-   * Returns whether the region's S3 server and Vault work now. If not, retries in the background, and starts the region's agents when they do.
+   * Returns whether the region's S3 server and Vault work now. If not, retries in the background,
+   * and starts the region's agents when they do.
    */
   boolean canStartNow(RegionStart start) {
     Future<?> notice =

@@ -7,9 +7,9 @@ import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.input.DiskInput;
-import io.sealift.client.input.ImportFormatRules;
+import io.sealift.client.input.ImportFormatResolver;
+import io.sealift.client.input.ImportSourceDisks;
 import io.sealift.client.input.ImportWorkspace;
-import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.input.RawDisk;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
@@ -82,7 +82,7 @@ public final class DemoCommand extends Subcommand {
     Path root;
     Optional<TrialCluster> kept;
     // Inspect the user's image first, because it may be refused and a cluster starts slowly.
-    try (InspectedFiles own = ownImage()) {
+    try (ImportSourceDisks own = ownImage()) {
       root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
       kept = demonstrate(root, own.files(), story);
     }
@@ -106,11 +106,11 @@ public final class DemoCommand extends Subcommand {
   }
 
   /** Inspects the file of {@code --image}. Without that option, the result has no disks. */
-  private InspectedFiles ownImage() throws IOException, InterruptedException, CommandFailure {
+  private ImportSourceDisks ownImage() throws IOException, InterruptedException, CommandFailure {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    return InspectedFiles.open(
+    return ImportSourceDisks.open(
         Optional.ofNullable(image).map(DiskInput.FromFile::new).stream().toList(),
-        new ImportFormatRules(stated(), false),
+        new ImportFormatResolver(stated(), false),
         new ImportWorkspace(
             temporary,
             ImportWorkspace.DEFAULT_UNPACKED_BYTES,
@@ -133,7 +133,7 @@ public final class DemoCommand extends Subcommand {
         story.flush();
         TrialCluster cluster =
             TrialClusterStarter.start(
-                new TrialSettings(root, regions(), Optional.empty()),
+                new TrialClusterSettings(root, regions(), Optional.empty()),
                 environment(),
                 Optional.empty(),
                 program(),

@@ -58,7 +58,8 @@ final class DemoScenario {
   }
 
   /**
-   * Runs all steps with an image file, which stays unchanged. {@code format} is the value of {@code --format}, if given.
+   * Runs all steps with an image file, which stays unchanged. {@code format} is the value of {@code
+   * --format}, if given.
    */
   Outcome play(Path file, Optional<ImageFormat> format)
       throws IOException, InterruptedException, CommandFailure {

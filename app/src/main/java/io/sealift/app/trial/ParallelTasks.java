@@ -7,7 +7,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Runs tasks concurrently, such as starting or stopping agents, which spend most of their time waiting.
+ * Runs tasks concurrently, such as starting or stopping agents, which spend most of their time
+ * waiting.
  */
 public final class ParallelTasks {
   private ParallelTasks() {}

@@ -8,8 +8,8 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
-import io.sealift.app.layout.TrialLayout;
 import io.sealift.app.setup.StoreSetup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -58,15 +58,15 @@ public final class TrialCluster implements AutoCloseable {
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final Map<AgentId, RegionAgent> agents = new ConcurrentHashMap<>();
   private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
-  private final TrialSettings settings;
+  private final TrialClusterSettings settings;
   private final Consumer<String> notices;
   private final DeferredRegionStarter waiting;
-  private final TrialSites sites;
+  private final TrialSiteConfigurer sites;
   private final Coordinator coordinator;
   private final int loopbackPort;
 
   private TrialCluster(
-      TrialSettings settings,
+      TrialClusterSettings settings,
       Map<String, String> environment,
       Runnable onLocked,
       Consumer<String> notices)
@@ -121,7 +121,7 @@ public final class TrialCluster implements AutoCloseable {
    *     authority is lost
    */
   public static TrialCluster start(
-      TrialSettings settings,
+      TrialClusterSettings settings,
       Map<String, String> environment,
       Runnable onLocked,
       Consumer<String> notices)
@@ -133,14 +133,14 @@ public final class TrialCluster implements AutoCloseable {
    * Locks the directory and prepares the sites' settings. A new directory is locked last, so that a
    * mistake in the options leaves no files behind.
    */
-  private TrialSites lockAndPlan(Map<String, String> environment)
+  private TrialSiteConfigurer lockAndPlan(Map<String, String> environment)
       throws IOException, CommandFailure {
-    TrialLayout layout = settings.layout();
+    TrialClusterLayout layout = settings.layout();
     TrialDirectoryGuard access = new TrialDirectoryGuard(layout);
     access.requireOwner();
     layout.requireCurrentFormat();
     if (layout.server().isEmpty()) {
-      TrialSites planned = new TrialSites(settings, environment);
+      TrialSiteConfigurer planned = new TrialSiteConfigurer(settings, environment);
       opened(access.lock());
       return planned;
     }
@@ -148,7 +148,7 @@ public final class TrialCluster implements AutoCloseable {
     for (RegionId region : layout.regions()) {
       layout.site(region).updatePathsAfterMove();
     }
-    return new TrialSites(settings, environment);
+    return new TrialSiteConfigurer(settings, environment);
   }
 
   /**
@@ -186,7 +186,10 @@ public final class TrialCluster implements AutoCloseable {
     return all;
   }
 
-  /** Flushes Kafka's directories to disk, so that the cluster can restart after a power cut. Kafka itself syncs only its records. */
+  /**
+   * Flushes Kafka's directories to disk, so that the cluster can restart after a power cut. Kafka
+   * itself syncs only its records.
+   */
   void sync() throws IOException {
     if (sites.hasBroker()) {
       for (Path directory : sites.server().kafka().directories()) {
@@ -197,20 +200,20 @@ public final class TrialCluster implements AutoCloseable {
 
   /** The address of the API and the console without TLS, as {@code http://host:port}. */
   public String endpoint() {
-    return "http://%s:%d".formatted(TrialSites.HOST, loopbackPort);
+    return "http://%s:%d".formatted(TrialSiteConfigurer.HOST, loopbackPort);
   }
 
   /** The administrator's login, with TLS. */
   public ClientSettings login() {
     return new ClientSettings(
-        URI.create("https://%s:%d/".formatted(TrialSites.HOST, coordinator.port())),
+        URI.create("https://%s:%d/".formatted(TrialSiteConfigurer.HOST, coordinator.port())),
         administratorKey(),
         Optional.of(sites.server().authorities()));
   }
 
   /** The address of the coordinator's metrics. It stays the same after a restart, if it is free. */
   public String metrics() {
-    return "http://%s:%d/metrics".formatted(TrialSites.HOST, coordinator.metricsPort());
+    return "http://%s:%d/metrics".formatted(TrialSiteConfigurer.HOST, coordinator.metricsPort());
   }
 
   /** The address of a running agent's metrics. */
@@ -265,7 +268,8 @@ public final class TrialCluster implements AutoCloseable {
         () ->
             ParallelTasks.run(
                 agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
-    // Cancel the deferred agent starts before closing the running agents, so that no agent starts during the shutdown.
+    // Cancel the deferred agent starts before closing the running agents, so that no agent starts
+    // during the shutdown.
     parts.push(waiting);
     try {
       ParallelTasks.run(starts);
@@ -274,7 +278,10 @@ public final class TrialCluster implements AutoCloseable {
     }
   }
 
-  /** Returns the settings of a region's agent with this number, counted from 1. All agents share one settings file, but each has a separate id, audit file and scratch directory. */
+  /**
+   * Returns the settings of a region's agent with this number, counted from 1. All agents share one
+   * settings file, but each has a separate id, audit file and scratch directory.
+   */
   private static RegionAgentSettings agentSettings(StoreSetup site, RegionId region, int number)
       throws CommandFailure {
     Map<String, String> own = new HashMap<>();
@@ -303,7 +310,9 @@ public final class TrialCluster implements AutoCloseable {
     }
   }
 
-  /** Tells the user that a region has no running agent, once per region rather than once per agent. */
+  /**
+   * Tells the user that a region has no running agent, once per region rather than once per agent.
+   */
   private void regionStopped(RegionId region, String reason) {
     if (stopped.add(region)) {
       notices.accept("region %s has no agent: %s".formatted(region, reason));

@@ -1,14 +1,14 @@
 package io.sealift.app.trial;
 
-import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.run.ForegroundRunner;
 import io.sealift.cli.argument.RegionNameParser;
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClusterStatusLock;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.KnownSitesCache;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.Problem;
@@ -35,7 +35,7 @@ final class TrialClusterStarter {
   private TrialClusterStarter() {}
 
   /** Returns the named regions, else the existing ones, else three for a new directory. */
-  static List<RegionId> regions(TrialLayout layout, List<String> named)
+  static List<RegionId> regions(TrialClusterLayout layout, List<String> named)
       throws IOException, CommandFailure {
     List<RegionId> regions = new ArrayList<>(named.isEmpty() ? layout.regions() : List.of());
     for (String name : named.isEmpty() && regions.isEmpty() ? DEFAULT_REGIONS : named) {
@@ -53,12 +53,14 @@ final class TrialClusterStarter {
     };
   }
 
-  /** Starts the cluster. A region's problems are printed to {@code err}, during and after the start. */
+  /**
+   * Starts the cluster. A region's problems are printed to {@code err}, during and after the start.
+   */
   static TrialCluster start(
-      TrialSettings settings,
+      TrialClusterSettings settings,
       Map<String, String> environment,
-      Optional<TrialLogin> login,
-      CommandHints program,
+      Optional<TrialLoginSaver> login,
+      CommandHintFormatter program,
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
     try (ClusterStatusLock starting = ClusterStatusLock.starting(settings.layout().root())) {
@@ -68,7 +70,7 @@ final class TrialClusterStarter {
           () -> {
             ForegroundRunner.prepare("logback-cluster.xml");
             starting.set();
-            login.ifPresent(TrialLogin::begin);
+            login.ifPresent(TrialLoginSaver::begin);
           };
       TrialCluster cluster = TrialCluster.start(settings, environment, onLocked, notices(err));
       boolean complete = false;
@@ -91,19 +93,21 @@ final class TrialClusterStarter {
   }
 
   /**
-   * Waits for all agents, and warns about stores with data that the cluster does not know. If {@code user} has the user's environment variables, also caches the sites' addresses for that user.
+   * Waits for all agents, and warns about stores with data that the cluster does not know. If
+   * {@code user} has the user's environment variables, also caches the sites' addresses for that
+   * user.
    */
   private static void awaitRegions(
       TrialCluster cluster,
       Optional<Map<String, String>> user,
-      CommandHints program,
+      CommandHintFormatter program,
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
     try {
       cluster.awaitAgents();
       if (user.isPresent()) {
         var unused =
-            new SavedSites(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), user.get())
+            new KnownSitesCache(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), user.get())
                 .refresh();
       }
       for (Problem problem : cluster.client().call(RegionApi.LIST_PROBLEMS).problems()) {

@@ -1,8 +1,8 @@
 package io.sealift.app.trial;
 
 import io.sealift.app.layout.Role;
+import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
-import io.sealift.app.layout.TrialLayout;
 import io.sealift.app.run.ForegroundRunner;
 import io.sealift.app.setup.ServerSetup;
 import io.sealift.cli.argument.ByteCountConverter;
@@ -13,7 +13,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.KafkaVersion;
+import io.sealift.net.kafka.KafkaVersionCheck;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.runtime.config.ByteSize;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class UpCommand extends Subcommand {
       paramLabel = "HOST:PORT",
       description =
           "Use this Kafka, "
-              + KafkaVersion.NEEDED
+              + KafkaVersionCheck.NEEDED
               + " or newer; by default the cluster starts its own.")
   private @Nullable String kafka;
 
@@ -84,7 +84,7 @@ public final class UpCommand extends Subcommand {
       description = "Disk space that copies and imports leave free; by default 256MiB.")
   private @Nullable Long diskReserve;
 
-  @Mixin private UpStoreOptions stores = new UpStoreOptions();
+  @Mixin private TrialSiteOptions stores = new TrialSiteOptions();
 
   /** The JSON output of a started cluster. {@code ready} must stay first: scripts wait for it. */
   private record Ready(
@@ -100,8 +100,8 @@ public final class UpCommand extends Subcommand {
   protected void run() throws IOException, InterruptedException, CommandFailure {
     Optional<Path> named =
         Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment()));
-    Path root = named.orElse(TrialLayout.DEFAULT);
-    TrialLayout layout = new TrialLayout(root);
+    Path root = named.orElse(TrialClusterLayout.DEFAULT);
+    TrialClusterLayout layout = new TrialClusterLayout(root);
     if (named.isEmpty()) {
       new TrialDirectoryGuard(layout).requireMarkedOrNew(environment());
     }
@@ -110,7 +110,7 @@ public final class UpCommand extends Subcommand {
           "%s belongs to an installed site: start its services, or name another directory"
               .formatted(root));
     }
-    TrialSettings settings = settings(layout);
+    TrialClusterSettings settings = settings(layout);
     if (kafka != null) {
       requireReachable(kafka);
       if (!clearText && !KafkaSettings.isPrivate(kafka, Map.of())) {
@@ -119,9 +119,10 @@ public final class UpCommand extends Subcommand {
                     .formatted(kafka)
                 + " or run the roles separately with TLS");
       }
-      // Check Kafka's version only for a new cluster. An existing one may need its saved credentials to connect, so its coordinator does the check.
+      // Check Kafka's version only for a new cluster. An existing one may need its saved
+      // credentials to connect, so its coordinator does the check.
       if (layout.server().isEmpty()) {
-        KafkaVersion.require(KafkaSettings.of(kafka));
+        KafkaVersionCheck.require(KafkaSettings.of(kafka));
       }
     }
 
@@ -129,8 +130,8 @@ public final class UpCommand extends Subcommand {
       err().println("Starting Sealift. This takes up to a minute.");
       err().flush();
     }
-    TrialLogin login =
-        new TrialLogin(environment(), layout, program(), TrialClusterStarter.notices(err()));
+    TrialLoginSaver login =
+        new TrialLoginSaver(environment(), layout, program(), TrialClusterStarter.notices(err()));
     TrialCluster cluster =
         TrialClusterStarter.start(settings, environment(), Optional.of(login), program(), err());
     Optional<String> recoveryKey = cluster.createRecoveryKey().map(RecoveryKey::text);
@@ -160,10 +161,11 @@ public final class UpCommand extends Subcommand {
     ForegroundRunner.run(cluster, err());
   }
 
-  private TrialSettings settings(TrialLayout layout) throws IOException, CommandFailure {
+  private TrialClusterSettings settings(TrialClusterLayout layout)
+      throws IOException, CommandFailure {
     List<RegionId> all = TrialClusterStarter.regions(layout, regions);
     try {
-      return new TrialSettings(
+      return new TrialClusterSettings(
           layout,
           all,
           port,

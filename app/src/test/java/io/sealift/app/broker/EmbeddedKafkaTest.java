@@ -99,7 +99,8 @@ class EmbeddedKafkaTest {
   void noListenerHearsEverybody() throws Exception {
     assertThat(
             new BrokerTlsSettings(directory, directory)
-                .settings(BrokerSettings.of(directory, BrokerSettings.LOOPBACK, 1, 2)))
+                .settings(
+                    KafkaServerProperties.of(directory, KafkaServerProperties.LOOPBACK, 1, 2)))
         .containsEntry("listeners", "SSL://127.0.0.1:1,CONTROLLER://127.0.0.1:2")
         .containsEntry("listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL")
         .containsEntry("ssl.client.auth", "required");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.diagnosis.DiagnosticStateStore;
 import io.sealift.app.Sealift;
-import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.runtime.file.AtomicFile;
 import java.io.IOException;
@@ -115,7 +115,7 @@ class DoctorCommandTest {
             "-Dx=PLANTED"));
     Files.writeString(
         work.resolve("s3"), "[default]\naws_access_key_id=id\naws_secret_access_key=PLANTED-3\n");
-    RecentLog log = new RecentLog();
+    RecentLogBuffer log = new RecentLogBuffer();
     log.add("a server has repeated PLANTED-1 PLANTED-2 PLANTED-3 PLANTED-4");
     new DiagnosticStateStore(
             Optional.of(work.resolve("notes-agent-a.json")),

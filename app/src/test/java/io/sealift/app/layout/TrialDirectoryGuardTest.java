@@ -24,7 +24,7 @@ class TrialDirectoryGuardTest {
   @TempDir Path parent;
 
   private static TrialDirectoryGuard access(Path directory) {
-    return new TrialDirectoryGuard(new TrialLayout(directory));
+    return new TrialDirectoryGuard(new TrialClusterLayout(directory));
   }
 
   private Map<String, String> user() {
@@ -133,7 +133,7 @@ class TrialDirectoryGuardTest {
   void theRegionsMayHaveTheirOwnFileSystem() throws IOException {
     Files.createDirectories(parent.resolve("regions/lost+found"));
 
-    assertThat(new TrialLayout(parent).regions()).isEmpty();
+    assertThat(new TrialClusterLayout(parent).regions()).isEmpty();
   }
 
   @ParameterizedTest

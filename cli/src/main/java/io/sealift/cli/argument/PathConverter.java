@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts each path argument. When running as root, it refuses a path that another user could redirect with a symbolic link. */
+/**
+ * Converts each path argument. When running as root, it refuses a path that another user could
+ * redirect with a symbolic link.
+ */
 public final class PathConverter implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) throws IOException {

@@ -2,7 +2,7 @@ package io.sealift.cli.argument;
 
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
-import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.remote.RemoteImagePool;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
@@ -23,7 +23,7 @@ public final class ReadableImageLookup {
       throws IOException, InterruptedException, CommandFailure {
     ImageFound image;
     try {
-      image = new ObjectFinder(client).image(name, region);
+      image = new ResourceResolver(client).image(name, region);
     } catch (RestFailure e) {
       if (e.is(RefusalReason.NOT_IN_REGION) && region.isPresent()) {
         throw CommandFailure.notFound(e.reason(), e)
@@ -37,7 +37,7 @@ public final class ReadableImageLookup {
       }
       throw e;
     }
-    RemoteImages.requireReadable(client, image.image());
+    RemoteImagePool.requireReadable(client, image.image());
     return image;
   }
 }

@@ -11,7 +11,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option {@code --recovery-key}. It takes a file and not the key itself, because other users can read a process's arguments. */
+/**
+ * The option {@code --recovery-key}. It takes a file and not the key itself, because other users
+ * can read a process's arguments.
+ */
 public final class RecoveryKeyOption {
   private static final int MAX_BYTES = 16 << 10;
 

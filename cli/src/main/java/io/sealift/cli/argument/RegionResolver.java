@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Lists the cluster's regions, and chooses the default region for a command without {@code --region}. It never
- * guesses, because a wrong region may be behind a slow link.
+ * Lists the cluster's regions, and chooses the default region for a command without {@code
+ * --region}. It never guesses, because a wrong region may be behind a slow link.
  */
 public final class RegionResolver {
   private RegionResolver() {}
@@ -33,7 +33,8 @@ public final class RegionResolver {
   }
 
   /**
-   * Returns the region that the user has named, or else this machine's region, as found by {@link LocalRegionFinder}.
+   * Returns the region that the user has named, or else this machine's region, as found by {@link
+   * LocalRegionFinder}.
    *
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
    *     is named and several are possible
@@ -48,7 +49,8 @@ public final class RegionResolver {
   }
 
   /**
-   * Chooses the region for importing a new version: the region that the user has named, else the region into which the latest version was imported, else this machine's region.
+   * Chooses the region for importing a new version: the region that the user has named, else the
+   * region into which the latest version was imported, else this machine's region.
    *
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
    *     is named and several are possible
@@ -67,7 +69,8 @@ public final class RegionResolver {
   private static Optional<String> importRegion(ApiClient client, String name)
       throws IOException, InterruptedException {
     try {
-      // Find the version's original import by taking its oldest image. A missing source region is not enough, because seeds have none either.
+      // Find the version's original import by taking its oldest image. A missing source region is
+      // not enough, because seeds have none either.
       return client
           .call(
               VersionApi.LOOK_UP_IMAGE,
@@ -88,21 +91,23 @@ public final class RegionResolver {
   }
 
   /**
-   * Chooses the region to read an image from: the region that the user has named, else this machine's region, else the only region that has the image. Returns empty for an image id, which needs no region.
+   * Chooses the region to read an image from: the region that the user has named, else this
+   * machine's region, else the only region that has the image. Returns empty for an image id, which
+   * needs no region.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if the image is looked up and not found, or
    *     {@code USAGE} if several images or regions are possible
    */
   public static Optional<String> forReading(ApiClient client, Optional<String> named, String image)
       throws IOException, InterruptedException, CommandFailure {
-    if (named.isPresent() || ObjectFinder.Kind.IMAGE.isWholeId(image)) {
+    if (named.isPresent() || ResourceResolver.Kind.IMAGE.isWholeId(image)) {
       return named;
     }
     Optional<String> own = LocalRegionFinder.among(usable(client), client);
-    if (own.isPresent() && !ObjectFinder.Kind.IMAGE.mayBeIdPrefix(image)) {
+    if (own.isPresent() && !ResourceResolver.Kind.IMAGE.mayBeIdPrefix(image)) {
       return own;
     }
-    ImageFound found = new ObjectFinder(client).image(image, named);
+    ImageFound found = new ResourceResolver(client).image(image, named);
     if (found.copies().isEmpty()) {
       return Optional.empty();
     }
@@ -119,7 +124,8 @@ public final class RegionResolver {
   public static String ofHost(SiteRequestRouter sites)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      // Ask the coordinator first: the cached regions may be a day old, and 'image follow' saves the chosen region permanently.
+      // Ask the coordinator first: the cached regions may be a day old, and 'image follow' saves
+      // the chosen region permanently.
       return own(sites.client(), sites.atOffice(() -> usable(sites.client())));
     } catch (NoCoordinatorException | RestFailure e) {
       return own(sites.client(), sites.regions());

@@ -3,9 +3,9 @@ package io.sealift.cli.command;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.ClusterSource;
+import io.sealift.client.ClusterSettingsSource;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.KnownSitesCache;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi;
@@ -25,7 +25,8 @@ import picocli.CommandLine.Mixin;
 public abstract class ClientCommand extends TerminalCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  private ClusterSource clusterSource = new ClusterSource.Environment(ClientSettings.ENDPOINT);
+  private ClusterSettingsSource clusterSource =
+      new ClusterSettingsSource.Environment(ClientSettings.ENDPOINT);
   private URI console = URI.create("");
   private Optional<ApiClient> api = Optional.empty();
   private Optional<ClusterFinder.Cluster> found = Optional.empty();
@@ -63,7 +64,9 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /**
-   * Returns a client that acts for the account OWNER, if an administrator has written the image arguments as {@code OWNER/NAME}. Returns empty unless all arguments have the same owner, so that a name without an owner never means another account's image.
+   * Returns a client that acts for the account OWNER, if an administrator has written the image
+   * arguments as {@code OWNER/NAME}. Returns empty unless all arguments have the same owner, so
+   * that a name without an owner never means another account's image.
    */
   protected final Optional<ApiClient> forNamedOwner(ApiClient client)
       throws IOException, InterruptedException {
@@ -97,39 +100,46 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /**
-   * Returns a barrier that waits until the sites have applied the latest changes. A command that changes images or access rights must wait on it before it exits.
+   * Returns a barrier that waits until the sites have applied the latest changes. A command that
+   * changes images or access rights must wait on it before it exits.
    */
   protected final SiteSyncBarrier sites() {
-    return new SiteSyncBarrier(new SavedSites(api.orElseThrow(), environment()), notes());
+    return new SiteSyncBarrier(new KnownSitesCache(api.orElseThrow(), environment()), notes());
   }
 
-  /** Returns a router that sends read requests directly to the sites' agents, using the addresses that this host has cached for the client's access key. */
+  /**
+   * Returns a router that sends read requests directly to the sites' agents, using the addresses
+   * that this host has cached for the client's access key.
+   */
   protected final SiteRequestRouter hostSites(ApiClient client) {
     return new SiteRequestRouter(client, environment(), notes());
   }
 
-  /** Describes for the user where the cluster's address was configured, for example {@code context berlin}. */
+  /**
+   * Describes for the user where the cluster's address was configured, for example {@code context
+   * berlin}.
+   */
   protected final String clusterSource() {
     Path here = Path.of("").toAbsolutePath();
     if (isInteractive()
-        && clusterSource instanceof ClusterSource.Directory trial
+        && clusterSource instanceof ClusterSettingsSource.Directory trial
         && trial.path().startsWith(here)
         && !trial.path().equals(here)) {
-      return new ClusterSource.Directory(here.relativize(trial.path())).toString();
+      return new ClusterSettingsSource.Directory(here.relativize(trial.path())).toString();
     }
     return clusterSource.toString();
   }
 
   /** The name of the saved login that the command uses, if it uses one. */
   protected final Optional<String> contextName() {
-    return clusterSource instanceof ClusterSource.Context context
+    return clusterSource instanceof ClusterSettingsSource.Context context
         ? Optional.of(context.name())
         : Optional.empty();
   }
 
   /**
-   * Returns the web console's URL. A local cluster from {@code sealift up} serves it without TLS, to avoid browser
-   * warnings.
+   * Returns the web console's URL. A local cluster from {@code sealift up} serves it without TLS,
+   * to avoid browser warnings.
    */
   protected final URI consoleAddress() {
     return console;

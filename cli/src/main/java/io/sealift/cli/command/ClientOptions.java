@@ -1,6 +1,6 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.security.signature.AccessKey;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of every command that works with a cluster. */
-public final class ClientOptions implements CommandHints.TrialOption {
+public final class ClientOptions implements CommandHintFormatter.TrialOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",

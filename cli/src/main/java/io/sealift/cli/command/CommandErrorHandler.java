@@ -1,6 +1,6 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.RestFailure;
 import io.sealift.client.download.DownloadUrl;
 import io.sealift.client.report.CommandFailure;
@@ -46,7 +46,7 @@ public final class CommandErrorHandler
     if (format.isPresent()) {
       return report(ExitCode.REFUSED, String.valueOf(format.get().getMessage()), command);
     }
-    CommandHints program = CommandHints.of(command.getCommandSpec());
+    CommandHintFormatter program = CommandHintFormatter.of(command.getCommandSpec());
     String message =
         problem instanceof RestFailure refusal
             ? program.appendRemedy(
@@ -131,7 +131,8 @@ public final class CommandErrorHandler
         .anyMatch(argument -> !argument.splitRegex().isEmpty());
   }
 
-  // Finds the "did you mean" suggestion. Picocli suggests something for every word, so keep only suggestions with the same first letter.
+  // Finds the "did you mean" suggestion. Picocli suggests something for every word, so keep only
+  // suggestions with the same first letter.
   private static Optional<String> nearest(CommandLine.UnmatchedArgumentException problem) {
     String given = problem.getUnmatched().get(0);
     for (CommandLine group : problem.getCommandLine().getSubcommands().values()) {
@@ -144,7 +145,9 @@ public final class CommandErrorHandler
         .findFirst();
   }
 
-  /** Prints an error message with the program's name in front, without terminal control characters. */
+  /**
+   * Prints an error message with the program's name in front, without terminal control characters.
+   */
   public static void print(PrintWriter err, String line) {
     err.println("sealift: " + TextSanitizer.printable(line));
     err.flush();
@@ -166,8 +169,11 @@ public final class CommandErrorHandler
     return problem instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
   }
 
-  /** Returns the error message for the user, followed by the suggested command if the exception has one. */
-  public static String message(Exception problem, CommandHints program) {
+  /**
+   * Returns the error message for the user, followed by the suggested command if the exception has
+   * one.
+   */
+  public static String message(Exception problem, CommandHintFormatter program) {
     return problem instanceof FailureWithRemedy advised
         ? program.appendRemedy(advised.reason(), advised.remedy())
         : message(problem);
@@ -179,7 +185,8 @@ public final class CommandErrorHandler
       return "no such file: " + missing.getFile();
     }
     if (problem instanceof AccessDeniedException denied) {
-      // If the process started as root, it must have switched to the service user, because root is never denied access. So name that user in the message.
+      // If the process started as root, it must have switched to the service user, because root is
+      // never denied access. So name that user in the message.
       return ActingUser.startedAsRoot()
           ? "no permission: %s; if the services use it, it must exist and belong to the user %s"
               .formatted(denied.getFile(), ServiceUser.NAME)

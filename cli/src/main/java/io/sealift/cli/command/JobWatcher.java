@@ -7,7 +7,7 @@ import static io.sealift.protocol.api.TargetStateName.CREATE_FAILED;
 import static io.sealift.protocol.api.TargetStateName.CREATING;
 import static io.sealift.protocol.api.TargetStateName.PAUSED;
 
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
@@ -49,11 +49,12 @@ public final class JobWatcher {
 
   private final ApiClient client;
   private final String jobId;
-  private final CommandHints program;
+  private final CommandHintFormatter program;
   private final WaitReasonTracker waits;
 
   /** Follows the job through this client, and tells {@code waits} what the job waits for. */
-  public JobWatcher(ApiClient client, String jobId, WaitReasonTracker waits, CommandHints program) {
+  public JobWatcher(
+      ApiClient client, String jobId, WaitReasonTracker waits, CommandHintFormatter program) {
     this.program = program;
     this.waits = waits;
     this.client = client.withTimeout(TIMEOUT);
@@ -107,7 +108,8 @@ public final class JobWatcher {
     while (true) {
       JobJson job = client.call(JobApi.GET_JOB.of(jobId));
       TargetJson target = job.targets().get(0);
-      // Keep waiting in unknown states: a newer Sealift release may add states that come before the upload.
+      // Keep waiting in unknown states: a newer Sealift release may add states that come before the
+      // upload.
       if (hasEnded(job) || hasEnded(target) || target.state().isAnyOf(CREATING, COMMITTING)) {
         waits.set("");
         return job;
@@ -121,7 +123,10 @@ public final class JobWatcher {
     }
   }
 
-  /** Formats a status line with the unfinished targets and what each waits for. Empty for an ended job. */
+  /**
+   * Formats a status line with the unfinished targets and what each waits for. Empty for an ended
+   * job.
+   */
   private String unfinished(JobJson job) {
     return hasEnded(job)
         ? ""

@@ -17,7 +17,10 @@ import java.util.Set;
 /** Waits for operations of agents: key changes, verifications and rebuilds. */
 public record OperationWaiter(ClientCommand command, ApiClient client) {
 
-  /** How long {@link #awaitOrLeave} waits for a blocked operation before it returns and lets the operation continue in the background. */
+  /**
+   * How long {@link #awaitOrLeave} waits for a blocked operation before it returns and lets the
+   * operation continue in the background.
+   */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
 
   /**
@@ -35,7 +38,8 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   }
 
   /**
-   * Waits until the operation has succeeded. If it is blocked, for example because its region is offline, returns it after a few seconds while it is still running.
+   * Waits until the operation has succeeded. If it is blocked, for example because its region is
+   * offline, returns it after a few seconds while it is still running.
    *
    * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
    */

@@ -1,7 +1,7 @@
 package io.sealift.cli.command;
 
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.KnownSitesCache;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.SitesJson.SiteJson;
 import java.io.IOException;
@@ -15,9 +15,12 @@ import java.util.function.Predicate;
  * and the next command must see the change. The change is made already, so a failure here is only a
  * warning.
  */
-public record SiteSyncBarrier(SavedSites sites, UserMessages notes) {
+public record SiteSyncBarrier(KnownSitesCache sites, UserMessages notes) {
 
-  /** A site that has not applied a change yet, as listed under {@code sitesBehind} in the {@code --json} output. */
+  /**
+   * A site that has not applied a change yet, as listed under {@code sitesBehind} in the {@code
+   * --json} output.
+   */
   private record LaggingSite(RegionId region, String reason) {}
 
   /**
@@ -32,7 +35,8 @@ public record SiteSyncBarrier(SavedSites sites, UserMessages notes) {
    * Waits for the sites after a revocation or deletion, and warns about each affected site that has
    * not applied it. Returns the fields about lagging sites for the command's {@code --json} output.
    *
-   * @param consequence the warning's text about a lagging site, such as "still accepts the access key"
+   * @param consequence the warning's text about a lagging site, such as "still accepts the access
+   *     key"
    */
   public Map<String, Object> warnOfLaggingSites(Predicate<RegionId> concerned, String consequence)
       throws InterruptedException {
@@ -54,7 +58,8 @@ public record SiteSyncBarrier(SavedSites sites, UserMessages notes) {
   }
 
   /**
-   * Warns about a site that is known not to have applied the change. Returns the {@code sitesBehind} field for the command's {@code --json} output.
+   * Warns about a site that is known not to have applied the change. Returns the {@code
+   * sitesBehind} field for the command's {@code --json} output.
    */
   public Map<String, Object> warnOfLaggingSites(
       RegionId region, String reason, String consequence) {

@@ -1,6 +1,6 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -15,7 +15,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The base class of commands. It provides the output with its {@code --json} option, the environment variables, standard input and the exit code. */
+/**
+ * The base class of commands. It provides the output with its {@code --json} option, the
+ * environment variables, standard input and the exit code.
+ */
 public abstract class Subcommand implements Callable<Integer> {
   @Mixin protected final CommandOutput printout = new CommandOutput();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -76,7 +79,7 @@ public abstract class Subcommand implements Callable<Integer> {
   }
 
   /** Returns the formatter for suggested command lines, which the user can paste into a shell. */
-  protected final CommandHints program() {
+  protected final CommandHintFormatter program() {
     return printout.program();
   }
 

@@ -1,8 +1,8 @@
 package io.sealift.cli.command;
 
+import io.sealift.cli.terminal.BarProgressDisplay;
 import io.sealift.cli.terminal.GracefulStop;
-import io.sealift.cli.terminal.ProgressBars;
-import io.sealift.cli.terminal.ProgressLines;
+import io.sealift.cli.terminal.LineProgressDisplay;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.TimeLimit;
 import io.sealift.cli.terminal.WaitReasonTracker;
@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A command that shows progress and can be interrupted. {@link CommandErrorHandler} reports each failure as a one-line message.
+ * A command that shows progress and can be interrupted. {@link CommandErrorHandler} reports each
+ * failure as a one-line message.
  */
 public abstract class TerminalCommand extends Subcommand {
 
@@ -102,8 +103,8 @@ public abstract class TerminalCommand extends Subcommand {
     }
     display =
         isTerminal(environment())
-            ? new ProgressBars(err())
-            : new ProgressLines(err(), new MonotonicClock());
+            ? new BarProgressDisplay(err())
+            : new LineProgressDisplay(err(), new MonotonicClock());
     return display;
   }
 
@@ -157,12 +158,18 @@ public abstract class TerminalCommand extends Subcommand {
     }
   }
 
-  /** Whether standard error is a terminal. Java cannot test that, so the launcher script passes the answer in an environment variable. */
+  /**
+   * Whether standard error is a terminal. Java cannot test that, so the launcher script passes the
+   * answer in an environment variable.
+   */
   public static boolean isTerminal(Map<String, String> environment) {
     return environment.getOrDefault(TERMINAL, "").equals("1");
   }
 
-  /** Prints the lookup's warning, if any, for example that the version is withdrawn or is not the latest. */
+  /**
+   * Prints the lookup's warning, if any, for example that the version is withdrawn or is not the
+   * latest.
+   */
   protected final void noteVersion(ImageFound found) {
     found.notice().ifPresent(this::note);
   }

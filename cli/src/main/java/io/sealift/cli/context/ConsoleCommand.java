@@ -14,7 +14,10 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code console}: opens the web console through a one-time sign-in link, so the browser never sees the access key. */
+/**
+ * {@code console}: opens the web console through a one-time sign-in link, so the browser never sees
+ * the access key.
+ */
 @Command(
     name = "console",
     description = {
@@ -55,7 +58,7 @@ public final class ConsoleCommand extends ClientCommand {
 
   private boolean open(URI link) {
     try {
-      return new UserBrowser(environment()).open(link);
+      return new BrowserLauncher(environment()).open(link);
     } catch (IOException e) {
       note("cannot start a browser: " + e.getMessage());
       return false;

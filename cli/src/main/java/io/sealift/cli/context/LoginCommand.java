@@ -9,7 +9,7 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestFailure;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.KnownSitesCache;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.SiteApi;
@@ -74,8 +74,8 @@ public final class LoginCommand extends Subcommand {
     SavedContexts contexts = SavedContexts.of(environment());
     ClientSettings settings = settings();
     URI endpoint = settings.endpoint();
-    SavedSites sites =
-        new SavedSites(
+    KnownSitesCache sites =
+        new KnownSitesCache(
             new ApiClient(settings, TIMEOUT, note -> {}).withProxyOf(environment()), environment());
     SessionJson session = sites.refresh().session();
     String name = context == null ? contexts.nameFor(settings) : context;
@@ -141,14 +141,16 @@ public final class LoginCommand extends Subcommand {
               .withProxyOf(environment())
               .call(SiteApi.LIVE);
     } catch (RestFailure e) {
-      // An error response also proves that the server is reachable, which is all that is checked here.
+      // An error response also proves that the server is reachable, which is all that is checked
+      // here.
     } catch (IOException e) {
       ApiConnectionDiagnosis.requireNoFault(endpoint, environment(), e);
       throw e;
     }
   }
 
-  // System.console() is null without a terminal. That holds on newer JDKs, too, because the launcher script sets the property jdk.console.
+  // System.console() is null without a terminal. That holds on newer JDKs, too, because the
+  // launcher script sets the property jdk.console.
   @SuppressWarnings("SystemConsoleNull")
   private String secretInput() throws IOException {
     @Nullable Console console = System.console();

@@ -6,7 +6,7 @@ import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.command.region.RegionHealthText;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.cli.terminal.ProblemFormatter;
-import io.sealift.cli.terminal.ReleaseSummary;
+import io.sealift.cli.terminal.SoftwareReleaseSummary;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.QuantityFormat;
@@ -96,7 +96,7 @@ public final class StatusCommand extends ClientCommand {
   }
 
   private void printPrograms(RegionApi.RegionsJson cluster) {
-    ReleaseSummary programs = new ReleaseSummary();
+    SoftwareReleaseSummary programs = new SoftwareReleaseSummary();
     cluster.regions().forEach(site -> programs.add(site.region().value(), site.program()));
     programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
   }

@@ -49,7 +49,8 @@ public final class CommandHelp {
   /**
    * Gives the program and all its commands their standard options and their help.
    *
-   * @param sourceCommands the extra commands that the launcher script offers in a source checkout; otherwise empty
+   * @param sourceCommands the extra commands that the launcher script offers in a source checkout;
+   *     otherwise empty
    */
   public static void complete(CommandLine root, List<Group> groups, String sourceCommands) {
     completeOne(root);
@@ -85,7 +86,10 @@ public final class CommandHelp {
     line.getSubcommands().values().stream().distinct().forEach(CommandHelp::completeOne);
   }
 
-  /** Builds a command's usage line, which lists only the positional arguments and the required options. */
+  /**
+   * Builds a command's usage line, which lists only the positional arguments and the required
+   * options.
+   */
   private static String synopsis(CommandSpec spec) {
     StringBuilder text = new StringBuilder(spec.qualifiedName());
     for (PositionalParamSpec argument : spec.positionalParameters()) {
@@ -143,7 +147,8 @@ public final class CommandHelp {
     }
   }
 
-  // Renders the command list in the help. It is not a lambda for the sake of startup time: the JVM's class data sharing cannot archive lambdas of picocli's old class file version.
+  // Renders the command list in the help. It is not a lambda for the sake of startup time: the
+  // JVM's class data sharing cannot archive lambdas of picocli's old class file version.
   private record CommandList(List<Group> groups) implements IHelpSectionRenderer {
     @Override
     public String render(Help help) {

@@ -20,7 +20,10 @@ public final class CompletionCommand implements Callable<Integer> {
   private static final String PROGRAM = "sealift";
   private static final String ENTRY = "function _complete_sealift() {\n";
 
-  /** Bash code that drops a leading {@code help}, so that {@code sealift help image} completes like {@code sealift image}. */
+  /**
+   * Bash code that drops a leading {@code help}, so that {@code sealift help image} completes like
+   * {@code sealift image}.
+   */
   private static final String WITHOUT_HELP =
       """
         if [ "${COMP_WORDS[1]}" = help ] && [ "$COMP_CWORD" -gt 1 ]; then

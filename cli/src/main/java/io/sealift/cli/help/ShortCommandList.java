@@ -7,7 +7,8 @@ import picocli.CommandLine.IHelpSectionRenderer;
 /**
  * Explains the everyday commands and names all others, so that the program's help fits on 24 lines.
  *
- * @param sourceCommands the extra commands that the launcher script offers in a source checkout; otherwise empty
+ * @param sourceCommands the extra commands that the launcher script offers in a source checkout;
+ *     otherwise empty
  */
 record ShortCommandList(List<CommandHelp.Group> groups, String sourceCommands)
     implements IHelpSectionRenderer {

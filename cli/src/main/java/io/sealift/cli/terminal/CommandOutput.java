@@ -26,7 +26,10 @@ public final class CommandOutput {
   private boolean hasPrinted;
   private IntSupplier columns = () -> Integer.MAX_VALUE;
 
-  /** Sets the maximum width of tables, in terminal columns. The supplier is called only when a table is printed. */
+  /**
+   * Sets the maximum width of tables, in terminal columns. The supplier is called only when a table
+   * is printed.
+   */
   public void fitTo(IntSupplier width) {
     columns = width;
   }
@@ -43,7 +46,8 @@ public final class CommandOutput {
 
   /**
    * With {@code --json}, prints the fields of these records and maps as one object. A later field
-   * replaces an earlier one. A coordinator's response is printed in full, including JSON fields that this release does not know.
+   * replaces an earlier one. A coordinator's response is printed in full, including JSON fields
+   * that this release does not know.
    */
   public void result(Object... parts) {
     if (asJson) {
@@ -51,7 +55,10 @@ public final class CommandOutput {
     }
   }
 
-  /** With {@code --json}, prints an error object. Does nothing if a result was already printed, because the output must be a single JSON object. */
+  /**
+   * With {@code --json}, prints an error object. Does nothing if a result was already printed,
+   * because the output must be a single JSON object.
+   */
   public void failure(ExitCode code, String message) {
     if (!hasPrinted) {
       result(Map.of("error", new ErrorFields(code.value(), message)));
@@ -59,7 +66,8 @@ public final class CommandOutput {
   }
 
   /**
-   * Prints a usage error as JSON if the raw arguments contain {@code --json}. They are searched directly, because parsing may have failed before it reached that option.
+   * Prints a usage error as JSON if the raw arguments contain {@code --json}. They are searched
+   * directly, because parsing may have failed before it reached that option.
    */
   public void usageFailure(List<String> arguments, String message) {
     asJson = arguments.contains("--json");
@@ -69,8 +77,8 @@ public final class CommandOutput {
   private record ErrorFields(int exitCode, String message) {}
 
   /** Returns the formatter for suggested command lines, which the user can paste into a shell. */
-  public CommandHints program() {
-    return CommandHints.of(command);
+  public CommandHintFormatter program() {
+    return CommandHintFormatter.of(command);
   }
 
   /** Prints a line, except with {@code --json}. */

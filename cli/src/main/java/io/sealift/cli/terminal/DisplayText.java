@@ -23,7 +23,10 @@ public final class DisplayText {
 
   private DisplayText() {}
 
-  /** Converts an enum constant's name to display text, such as {@code PREFLIGHT} to {@code checking}. Any text after the first space is kept unchanged. */
+  /**
+   * Converts an enum constant's name to display text, such as {@code PREFLIGHT} to {@code
+   * checking}. Any text after the first space is kept unchanged.
+   */
   public static String constant(String name) {
     int end = name.indexOf(' ');
     String note = end < 0 ? "" : name.substring(end);

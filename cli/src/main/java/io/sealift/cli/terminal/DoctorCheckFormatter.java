@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Formats the health checks of {@code sealift doctor}. It uses plain lines instead of a table, so that a narrow terminal never cuts an explanation.
+ * Formats the health checks of {@code sealift doctor}. It uses plain lines instead of a table, so
+ * that a narrow terminal never cuts an explanation.
  */
 public final class DoctorCheckFormatter {
   private static final String LINE = "%-11s  %-11s  %s";

@@ -62,7 +62,10 @@ public final class GracefulStop implements AutoCloseable {
     return requested;
   }
 
-  /** Clears the thread's interrupt flag, and keeps later signals from interrupting it, so that cleanup code can make blocking calls. */
+  /**
+   * Clears the thread's interrupt flag, and keeps later signals from interrupting it, so that
+   * cleanup code can make blocking calls.
+   */
   public void startCleaning() {
     cleaning = true;
     Thread.interrupted();

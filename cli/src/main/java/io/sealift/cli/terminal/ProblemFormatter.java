@@ -7,14 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Formats a cluster problem for the terminal: its cause, the suggested fix, and then its consequences. */
+/**
+ * Formats a cluster problem for the terminal: its cause, the suggested fix, and then its
+ * consequences.
+ */
 public final class ProblemFormatter {
   /** Limits the listed consequences, because a Kafka outage has one for every site. */
   private static final int MOST_CONSEQUENCES = 8;
 
   private ProblemFormatter() {}
 
-  public static List<String> of(Problem problem, CommandHints program, Instant now) {
+  public static List<String> of(Problem problem, CommandHintFormatter program, Instant now) {
     Function<Instant, String> times = time -> ReadableTime.local(time, now);
     List<String> lines = new ArrayList<>(List.of(problem.firstLine(times)));
     problem.explanation(times).ifPresent(text -> lines.add("  " + text));

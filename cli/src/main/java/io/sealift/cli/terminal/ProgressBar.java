@@ -58,7 +58,10 @@ final class ProgressBar {
     }
   }
 
-  /** Renders the bar as a line of at most {@code columns} characters, with the name padded to {@code nameWidth}. */
+  /**
+   * Renders the bar as a line of at most {@code columns} characters, with the name padded to {@code
+   * nameWidth}.
+   */
   String line(int nameWidth, int columns, long now) {
     String start =
         "%s%s  "
@@ -114,7 +117,10 @@ final class ProgressBar {
     return QuantityFormat.duration(Duration.ofNanos(now - startedAt).toSeconds());
   }
 
-  /** Formats the transfer rate between two {@link System#nanoTime} values. Empty if no bytes were transferred. */
+  /**
+   * Formats the transfer rate between two {@link System#nanoTime} values. Empty if no bytes were
+   * transferred.
+   */
   private String pace(long now, long since, long bytesThen) {
     return bytesDone > bytesThen && now > since
         ? QuantityFormat.rate(bytesDone - bytesThen, Duration.ofNanos(now - since))

@@ -62,7 +62,8 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
   }
 
   /**
-   * Returns the columns to repeat when a wide table is split in two: the first column, and one more if that is needed to tell the rows apart.
+   * Returns the columns to repeat when a wide table is split in two: the first column, and one more
+   * if that is needed to tell the rows apart.
    */
   private IntStream keys() {
     return IntStream.concat(
@@ -82,7 +83,10 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
     return IntStream.range(0, head.size()).map(column -> widest(cells(column))).toArray();
   }
 
-  /** Returns the column widths for a terminal of this width. If the table is too wide, shrinks the one column in which word wrapping saves the most, provided that the table then fits. */
+  /**
+   * Returns the column widths for a terminal of this width. If the table is too wide, shrinks the
+   * one column in which word wrapping saves the most, provided that the table then fits.
+   */
   private int[] widthsFor(int columns) {
     int[] widths = widths();
     int excess = total(widths) - columns;

@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A timeout for a command. It interrupts the thread that created it, unless {@link #close} is called first. */
+/**
+ * A timeout for a command. It interrupts the thread that created it, unless {@link #close} is
+ * called first.
+ */
 public final class TimeLimit implements AutoCloseable {
   private final Thread command = Thread.currentThread();
   private boolean closed;

@@ -5,7 +5,9 @@ import io.sealift.client.report.QuantityFormat;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Records what a command is waiting for, so that its timeout message can say so. Not thread-safe. */
+/**
+ * Records what a command is waiting for, so that its timeout message can say so. Not thread-safe.
+ */
 public final class WaitReasonTracker {
   private final Consumer<String> notes;
   private String current = "";
@@ -29,7 +31,10 @@ public final class WaitReasonTracker {
     }
   }
 
-  /** Creates the error for a command that has exceeded its timeout. It says what the command was waiting for. */
+  /**
+   * Creates the error for a command that has exceeded its timeout. It says what the command was
+   * waiting for.
+   */
   public CommandFailure timedOut(Duration limit) {
     return CommandFailure.failed(
         "timed out after "

@@ -1,6 +1,6 @@
 package io.sealift.client.disk;
 
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import java.io.EOFException;
@@ -19,7 +19,7 @@ public final class DiskFile implements LocalDisk {
   private final Path path;
   private final Identity identity;
   private final long sizeBytes;
-  private final DataExtents extents;
+  private final SparseFileExtents extents;
   private FileChannel channel;
   private boolean closed;
 
@@ -28,7 +28,7 @@ public final class DiskFile implements LocalDisk {
     this.channel = channel;
     this.identity = identity;
     this.sizeBytes = sizeBytes;
-    this.extents = DataExtents.of(path);
+    this.extents = SparseFileExtents.of(path);
   }
 
   /** Opens a file or block device. The disk is in its first {@code sizeBytes} bytes. */
@@ -49,7 +49,7 @@ public final class DiskFile implements LocalDisk {
       return new Identity(
           attributes.size(),
           attributes.lastModifiedTime()
-              + (DiskSource.isBlockDevice(path) ? ", " + BlockDevice.written(path) : ""),
+              + (DiskFileRange.isBlockDevice(path) ? ", " + BlockDevice.written(path) : ""),
           String.valueOf(attributes.fileKey()));
     }
   }
@@ -92,7 +92,8 @@ public final class DiskFile implements LocalDisk {
         }
       }
     } catch (ClosedChannelException e) {
-      // An interrupt or close() has closed the channel. Report a cancellation, not a permanent file error.
+      // An interrupt or close() has closed the channel. Report a cancellation, not a permanent file
+      // error.
       throw new FailureException(FailureCode.CANCELLED, "the transfer was interrupted", e);
     } catch (IOException e) {
       throw new LocalFileException("cannot read %s: %s".formatted(path, e.getMessage()), e)

@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /** A raw disk that an import reads. It must not change meanwhile. Thread-safe. */
 public sealed interface LocalDisk extends FileDisk.SparseFile, Closeable
-    permits DiskFile, NbdSnapshot {
+    permits DiskFile, NbdSourceDisk {
   String displayName();
 
   /**
@@ -17,7 +17,8 @@ public sealed interface LocalDisk extends FileDisk.SparseFile, Closeable
   void requireIntact() throws IOException, InterruptedException;
 
   /**
-   * Checks after the last read that the disk is unchanged. May be slower and more thorough than {@link #requireIntact}.
+   * Checks after the last read that the disk is unchanged. May be slower and more thorough than
+   * {@link #requireIntact}.
    *
    * @throws LocalFileException if the disk may have changed since it was opened
    */

@@ -1,7 +1,7 @@
 package io.sealift.client.disk;
 
 import com.sun.jna.LastErrorException;
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,17 +79,18 @@ public final class QemuImageLock {
   private static boolean isLocked(Path disk, Range range) throws IOException {
     if (!System.getProperty("os.name", "").equals("Linux")
         || !Files.exists(disk)
-        || !(Files.isRegularFile(disk) || DiskSource.isBlockDevice(disk))) {
+        || !(Files.isRegularFile(disk) || DiskFileRange.isBlockDevice(disk))) {
       return false;
     }
     if (!Files.isReadable(disk)) {
       throw new AccessDeniedException(disk.toString());
     }
-    if (DiskSource.isBlockDevice(disk) && isLockedUnderAnotherName(disk, range)) {
+    if (DiskFileRange.isBlockDevice(disk) && isLockedUnderAnotherName(disk, range)) {
       return true;
     }
-    // For a small local file, check /proc/locks first, because that is faster than loading the native library.
-    if (DataExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
+    // For a small local file, check /proc/locks first, because that is faster than loading the
+    // native library.
+    if (SparseFileExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
       return false;
     }
     try {
@@ -100,7 +101,9 @@ public final class QemuImageLock {
   }
 
   /**
-   * Whether a process has locked this device through another device file, as happens because libvirt gives each VM its own /dev. Scans the open files of all processes; only root sees those of other users.
+   * Whether a process has locked this device through another device file, as happens because
+   * libvirt gives each VM its own /dev. Scans the open files of all processes; only root sees those
+   * of other users.
    */
   private static boolean isLockedUnderAnotherName(Path device, Range range) {
     for (File process : entries(PROCESSES)) {
@@ -108,7 +111,7 @@ public final class QemuImageLock {
         Path open = process.toPath().resolve("fd/" + facts.getName());
         try {
           if (hasLock(facts.toPath(), "\\d+", range)
-              && DiskSource.isBlockDevice(open)
+              && DiskFileRange.isBlockDevice(open)
               && BlockDevice.overlap(device, open)) {
             return true;
           }

@@ -31,7 +31,9 @@ public record ChecksumLine(String algorithm, String name, String hex) {
   private static final Pattern BSD =
       Pattern.compile("(?i)SHA(?:2?-)?(?<kind>1|256|512) ?\\(" + NAME + "\\) ?= ?" + HEX);
 
-  /** Decodes a checksum file as UTF-8, and removes the byte order mark that Windows programs write. */
+  /**
+   * Decodes a checksum file as UTF-8, and removes the byte order mark that Windows programs write.
+   */
   public static String textOf(byte[] list) {
     return new String(list, StandardCharsets.UTF_8).replace("\uFEFF", "");
   }

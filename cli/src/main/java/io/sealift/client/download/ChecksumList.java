@@ -19,7 +19,8 @@ public final class ChecksumList {
   private ChecksumList() {}
 
   /**
-   * Returns the checksum of a file; prefers SHA-512 to SHA-256. An entry such as {@code dir/name} is used only if no entry matches the name exactly.
+   * Returns the checksum of a file; prefers SHA-512 to SHA-256. An entry such as {@code dir/name}
+   * is used only if no entry matches the name exactly.
    *
    * @param name the file's name without a directory; if it is empty, the list must have only one
    *     checksum
@@ -51,7 +52,8 @@ public final class ChecksumList {
       throw CommandFailure.refused("is not a list of SHA-256 or SHA-512 checksums with file names");
     }
     Set<Checksum> found = exact.isEmpty() ? inDirectories : exact;
-    // Allow one checksum per algorithm only for an exact name match: entries in different directories may describe different files.
+    // Allow one checksum per algorithm only for an exact name match: entries in different
+    // directories may describe different files.
     long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
     if (found.size() > allowed) {
       throw CommandFailure.refused(

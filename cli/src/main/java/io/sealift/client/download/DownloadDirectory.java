@@ -34,7 +34,10 @@ public final class DownloadDirectory {
   /** A download that no run has used for this long is deleted. */
   private static final Duration KEPT = Duration.ofDays(7);
 
-  /** The number of hex digits in a download's subdirectory name. Their value is the offset of the byte that the download locks in the shared lock file. */
+  /**
+   * The number of hex digits in a download's subdirectory name. Their value is the offset of the
+   * byte that the download locks in the shared lock file.
+   */
   private static final int DIGITS = 15;
 
   private final Path root;
@@ -65,7 +68,8 @@ public final class DownloadDirectory {
   }
 
   /**
-   * Opens the user's private download directory inside a parent that other users may share, such as {@code /tmp}.
+   * Opens the user's private download directory inside a parent that other users may share, such as
+   * {@code /tmp}.
    *
    * @throws CommandFailure with {@code REFUSED} if no private directory can be used there
    */
@@ -87,7 +91,8 @@ public final class DownloadDirectory {
     try {
       Files.createDirectory(root, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
-      // The directory exists from an earlier run, or another user has created it. The owner is checked below.
+      // The directory exists from an earlier run, or another user has created it. The owner is
+      // checked below.
     }
     PosixFileAttributes found =
         Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -99,7 +104,10 @@ public final class DownloadDirectory {
     return new DownloadDirectory(root);
   }
 
-  /** The subdirectory for a download. Its name is a hash of the cache key, which may be a secret URL. */
+  /**
+   * The subdirectory for a download. Its name is a hash of the cache key, which may be a secret
+   * URL.
+   */
   Path entry(String key) {
     return root.resolve(
         Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8)).substring(0, DIGITS));

@@ -20,7 +20,10 @@ import java.util.Optional;
 final class PartialDownload implements AutoCloseable {
   private static final long SAVE_EVERY_BYTES = 128 << 20;
 
-  /** The downloaded file. A {@code FileChannel} is avoided, because a thread interrupt would close it. */
+  /**
+   * The downloaded file. A {@code FileChannel} is avoided, because a thread interrupt would close
+   * it.
+   */
   private final RandomAccessFile content;
 
   private final StateFile<State> stateFile;
@@ -33,7 +36,8 @@ final class PartialDownload implements AutoCloseable {
   /**
    * Opens or creates the file. The caller has its lock.
    *
-   * @param checksum the expected checksum, or an empty string; bytes downloaded earlier for a different checksum are discarded
+   * @param checksum the expected checksum, or an empty string; bytes downloaded earlier for a
+   *     different checksum are discarded
    */
   PartialDownload(Path file, String checksum) throws IOException {
     this.stateFile = ClientCodec.file(file.resolveSibling(".state.json"), State.class);
@@ -79,7 +83,10 @@ final class PartialDownload implements AutoCloseable {
     return validator;
   }
 
-  /** Truncates the file to restart the download, and records the new HTTP validator (ETag or Last-Modified) and total size. */
+  /**
+   * Truncates the file to restart the download, and records the new HTTP validator (ETag or
+   * Last-Modified) and total size.
+   */
   void restart(String newValidator, long newTotal) {
     validator = newValidator;
     total = newTotal;

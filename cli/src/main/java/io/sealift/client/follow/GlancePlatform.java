@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * Manages OpenStack Glance images through the {@code openstack} program, which reads its
  * credentials from {@code OS_*}.
  */
-record GlancePlatform(FollowEntry entry, HostCommandRunner programs) implements TemplatePlatform {
+record GlancePlatform(FollowConfig entry, HostCommandRunner programs)
+    implements VmTemplatePlatform {
   private static final Set<String> UNFINISHED =
       Set.of("queued", "saving", "uploading", "importing", "killed");
 
@@ -52,7 +53,8 @@ record GlancePlatform(FollowEntry entry, HostCommandRunner programs) implements 
             .strip();
     List<Template> found = new ArrayList<>();
     for (GlanceImage image : images()) {
-      // Check the owning project, because an OpenStack administrator also sees other projects' images.
+      // Check the owning project, because an OpenStack administrator also sees other projects'
+      // images.
       boolean isOwn = image.project().equals(Optional.of(project));
       boolean hasName =
           image.name().equals(Optional.of(entry.name()))
@@ -71,7 +73,7 @@ record GlancePlatform(FollowEntry entry, HostCommandRunner programs) implements 
   }
 
   @Override
-  public void add(NewTemplate template, DiskFiles disks)
+  public void add(TemplateSpec template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
     OwnershipTag mark = template.mark();
     Map<String, String> properties = new TreeMap<>();
@@ -99,7 +101,8 @@ record GlancePlatform(FollowEntry entry, HostCommandRunner programs) implements 
   }
 
   /**
-   * Moves the user's tags, the visibility and then the name from the old images to {@code wanted}. The old images must be renamed explicitly, because Glance allows duplicate names.
+   * Moves the user's tags, the visibility and then the name from the old images to {@code wanted}.
+   * The old images must be renamed explicitly, because Glance allows duplicate names.
    */
   @Override
   public void makeCurrent(Template wanted, List<Template> others)

@@ -13,16 +13,23 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Runs command-line tools such as {@code qm} and {@code incus}, without a terminal and without input. One thread uses it.
+ * Runs command-line tools such as {@code qm} and {@code incus}, without a terminal and without
+ * input. One thread uses it.
  *
- * @param directory the tools' working directory, private to one {@link FollowEntry}
+ * @param directory the tools' working directory, private to one {@link FollowConfig}
  */
 public record HostCommandRunner(Path directory, Map<String, String> environment) {
-  /** Directories to append to {@code PATH}, because cron's {@code PATH} lacks the directory of Proxmox's {@code qm}. */
+  /**
+   * Directories to append to {@code PATH}, because cron's {@code PATH} lacks the directory of
+   * Proxmox's {@code qm}.
+   */
   private static final List<String> SYSTEM_FOLDERS =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
-  /** For each tool, a regular expression for the secret environment variables that it may inherit to reach its server. */
+  /**
+   * For each tool, a regular expression for the secret environment variables that it may inherit to
+   * reach its server.
+   */
   private static final Map<String, String> NEEDED_SECRETS =
       Map.of(
           "openstack",
@@ -43,7 +50,9 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
 
   /** What a program has printed. */
   record Output(String out, String errors) {
-    /** Returns the last lines of stderr, or of stdout if stderr is blank, without progress lines. */
+    /**
+     * Returns the last lines of stderr, or of stdout if stderr is blank, without progress lines.
+     */
     String reason() {
       List<String> said =
           (errors.isBlank() ? out : errors)
@@ -87,7 +96,10 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
     return output;
   }
 
-  /** Runs a program that prints a JSON array. Decodes each element as {@code type}, after converting the JSON field names to lower case. */
+  /**
+   * Runs a program that prints a JSON array. Decodes each element as {@code type}, after converting
+   * the JSON field names to lower case.
+   */
   <T> List<T> rows(Class<T> type, String... words) throws IOException, InterruptedException {
     return ApiJson.decodeRows(run(words), type, words[0]);
   }
@@ -97,10 +109,14 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
     return ApiJson.decodeRows("[" + run(words) + "]", type, words[0]).get(0);
   }
 
-  /** Runs the user's program. All its output goes to standard error, and is never included in the status sent to the head office. */
+  /**
+   * Runs the user's program. All its output goes to standard error, and is never included in the
+   * status sent to the head office.
+   */
   void runHook(String program, Map<String, String> variables)
       throws IOException, InterruptedException {
-    // The user's program inherits all environment variables, including secrets, because it may call Sealift or any platform.
+    // The user's program inherits all environment variables, including secrets, because it may call
+    // Sealift or any platform.
     ProcessBuilder hook =
         builder(List.of("sh", "-c", "exec \"$0\" >&2", find(program).toString()), name -> true);
     hook.environment().putAll(variables);

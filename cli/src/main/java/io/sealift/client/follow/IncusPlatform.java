@@ -12,8 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Manages VM images in the default Incus project through the {@code incus} tool. Template names are image aliases. */
-record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements TemplatePlatform {
+/**
+ * Manages VM images in the default Incus project through the {@code incus} tool. Template names are
+ * image aliases.
+ */
+record IncusPlatform(FollowConfig entry, HostCommandRunner programs) implements VmTemplatePlatform {
   private static final String IMAGES = "/1.0/images";
   private static final String ALIASES = IMAGES + "/aliases";
   private static final String PROFILES = "/1.0/profiles";
@@ -66,7 +69,7 @@ record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements T
 
   /** Checks the space in Incus's configured images volume, or else in its local data directory. */
   @Override
-  public Optional<SpaceCheck> spaceCheck(NewTemplate template)
+  public Optional<SpaceCheck> spaceCheck(TemplateSpec template)
       throws IOException, InterruptedException {
     String volume =
         programs
@@ -102,14 +105,15 @@ record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements T
   }
 
   @Override
-  public void add(NewTemplate template, DiskFiles files)
+  public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
     OwnershipTag mark = template.mark();
     List<Path> disks = files.write();
-    Path scratch = FollowCache.scratch(programs.directory());
+    Path scratch = FollowDiskCache.scratch(programs.directory());
     Path yaml = scratch.resolve("metadata.yaml");
     Path archive = scratch.resolve("metadata.tar");
-    // Include the template name in the description, so that the same disk imported under two names gets two Incus fingerprints.
+    // Include the template name in the description, so that the same disk imported under two names
+    // gets two Incus fingerprints.
     Map<String, Object> metadata =
         Map.of(
             "architecture", template.isArm() ? "aarch64" : "x86_64",
@@ -156,7 +160,8 @@ record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements T
     String own = properties.getOrDefault(PROFILE, BIOS);
     createProfile(own);
     List<String> profiles = new ArrayList<>(before.profiles().orElse(List.of("default")));
-    // Replace Sealift's old profile at the same list position, because later Incus profiles override earlier ones.
+    // Replace Sealift's old profile at the same list position, because later Incus profiles
+    // override earlier ones.
     profiles.replaceAll(name -> name.startsWith(BIOS) || name.startsWith(UEFI) ? own : name);
     profiles.add(own);
     // Parse the text output, because "public" cannot be a Java record component.

@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * KubeVirt's container disks in one repository of an OCI registry, through {@code skopeo}. Each
  * version has its number as a tag, and the current one also has {@code latest}.
  */
-record OciRegistryPlatform(FollowEntry entry, HostCommandRunner programs)
-    implements TemplatePlatform {
+record OciRegistryPlatform(FollowConfig entry, HostCommandRunner programs)
+    implements VmTemplatePlatform {
   private static final String LATEST = "latest";
   private static final String MARK = "io.sealift.mark";
   private static final String TYPE = "application/vnd.oci.image.";
@@ -32,7 +32,8 @@ record OciRegistryPlatform(FollowEntry entry, HostCommandRunner programs)
 
   private record Manifest(Optional<Blob> config, Optional<Map<String, String>> annotations) {
     /**
-     * Returns the annotation that marks this image as created by Sealift. It must name this image's config digest, because derived images can inherit annotations.
+     * Returns the annotation that marks this image as created by Sealift. It must name this image's
+     * config digest, because derived images can inherit annotations.
      */
     Optional<OwnershipTag> mark() {
       String text = annotations.orElse(Map.of()).getOrDefault(MARK, "");
@@ -81,12 +82,12 @@ record OciRegistryPlatform(FollowEntry entry, HostCommandRunner programs)
 
   /** Needs space for the OCI layer, which is a second copy of the disk. */
   @Override
-  public long scratchBytes(NewTemplate template) {
+  public long scratchBytes(TemplateSpec template) {
     return template.fileBytes();
   }
 
   @Override
-  public void add(NewTemplate template, DiskFiles files)
+  public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
     OwnershipTag mark = template.mark();
     String tag = Integer.toString(mark.version());
@@ -94,7 +95,7 @@ record OciRegistryPlatform(FollowEntry entry, HostCommandRunner programs)
       var unused = entry.own(mark(tag), true, address(tag));
     }
     List<Path> disks = files.write();
-    Path folder = FollowCache.scratch(programs.directory());
+    Path folder = FollowDiskCache.scratch(programs.directory());
     Path fresh = folder.resolve("new");
     try {
       TarFile.write(fresh, "disk/disk.qcow2", disks.get(0), QEMU);

@@ -1,6 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -13,10 +13,11 @@ import java.util.regex.Pattern;
  * @param image as the user has named it, without a version
  * @param name the name on the platform
  * @param content a hash of the build, the destination and the settings
- * @param seen the newest coordinator decision about the image when the template was created; it protects against rollback even if the host loses its state file
+ * @param seen the newest coordinator decision about the image when the template was created; it
+ *     protects against rollback even if the host loses its state file
  */
 public record OwnershipTag(
-    String image, int version, String name, String content, DecisionStamp seen) {
+    String image, int version, String name, String content, DecisionSequenceNumber seen) {
   private static final Pattern TEXT =
       Pattern.compile(
           "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
@@ -37,7 +38,8 @@ public record OwnershipTag(
                     Integer.parseInt(it.group(2)),
                     it.group(3),
                     it.group(4),
-                    new DecisionStamp(Long.parseLong(it.group(6)), Long.parseLong(it.group(7)))))
+                    new DecisionSequenceNumber(
+                        Long.parseLong(it.group(6)), Long.parseLong(it.group(7)))))
         .findFirst();
   }
 
@@ -47,7 +49,8 @@ public record OwnershipTag(
   }
 
   /**
-   * Checks that the tag can be parsed back. With out-of-range numbers from the head office, each {@code image follow} run would add a template that it cannot recognize.
+   * Checks that the tag can be parsed back. With out-of-range numbers from the head office, each
+   * {@code image follow} run would add a template that it cannot recognize.
    */
   void requireReadable() throws IOException {
     if (!in(text("object"), "object").equals(Optional.of(this))) {
@@ -57,7 +60,10 @@ public record OwnershipTag(
     }
   }
 
-  /** Whether both tags name the same image version, template name and content hash. Ignores {@link #seen}. */
+  /**
+   * Whether both tags name the same image version, template name and content hash. Ignores {@link
+   * #seen}.
+   */
   boolean isSameAs(OwnershipTag other) {
     return source().equals(other.source())
         && name.equals(other.name)

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * The devices of a new template on Proxmox, as options of {@code qm}. Values from {@code --set}
  * override the defaults.
  */
-record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
+record ProxmoxHardware(FollowConfig entry, TemplateSpec template) {
   /**
    * Options that {@code --set} must not change: they identify Sealift's templates, or would prevent
    * creating an empty, stopped VM.
@@ -40,7 +40,8 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
       Map.of(DiskBus.SCSI, 31, DiskBus.VIRTIO, 16, DiskBus.SATA, 6, DiskBus.IDE, 4);
 
   /**
-   * Matches the names of Windows versions before 11 and Server 2022. All get the OS type {@code win10}, because Proxmox's older types differ only in the emulated timers.
+   * Matches the names of Windows versions before 11 and Server 2022. All get the OS type {@code
+   * win10}, because Proxmox's older types differ only in the emulated timers.
    */
   private static final Pattern OLDER_WINDOWS =
       Pattern.compile(
@@ -85,7 +86,8 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
   }
 
   /**
-   * The size of the empty disks that settings such as {@code scsi5=local-lvm:32} add to the template's storage.
+   * The size of the empty disks that settings such as {@code scsi5=local-lvm:32} add to the
+   * template's storage.
    */
   long addedDiskBytes() {
     Pattern gibs =
@@ -140,7 +142,8 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
     options.putAll(
         Map.of("cpu", "x86-64-v2-AES", "memory", "2048", "ostype", "l26", "serial0", "socket"));
     options.putAll(Map.of("scsihw", "virtio-scsi-single", "ipconfig0", "ip=dhcp"));
-    // Disable cloud-init's upgrade, or each clone upgrades its packages at its first boot, over a link that may be
+    // Disable cloud-init's upgrade, or each clone upgrades its packages at its first boot, over a
+    // link that may be
     // metered.
     options.put("ciupgrade", "0");
     boolean hasVirtio = bus() == DiskBus.SCSI || bus() == DiskBus.VIRTIO;

@@ -22,18 +22,17 @@ import java.util.concurrent.ThreadLocalRandom;
  * {@code pvesh}. Nodes that share the storage also share the templates. Needs root.
  */
 record ProxmoxPlatform(
-    FollowEntry entry, HostCommandRunner programs, ProxmoxFiles files, UserMessages notes)
-    implements TemplatePlatform {
+    FollowConfig entry, HostCommandRunner programs, ProxmoxConfigReader files, UserMessages notes)
+    implements VmTemplatePlatform {
   /**
-   * The lowest VM id for templates. Ids are random and high to avoid reusing a deleted VM's id: cleanup after a failed import deletes all volumes with the id, even disks that a user kept.
+   * The lowest VM id for templates. Ids are random and high to avoid reusing a deleted VM's id:
+   * cleanup after a failed import deletes all volumes with the id, even disks that a user kept.
    */
   private static final int FIRST_ID = 900_000_000;
 
   private static final int END_OF_IDS = 1_000_000_000;
 
-  /**
-   * The systemd timeout of one update. An unfinished template older than this is abandoned.
-   */
+  /** The systemd timeout of one update. An unfinished template older than this is abandoned. */
   private static final Duration LONGEST_PASS = Duration.ofHours(6);
 
   /** Limits the retries when two nodes race to create the same template. */
@@ -66,7 +65,8 @@ record ProxmoxPlatform(
   }
 
   /**
-   * Returns this node's VMs, plus other nodes' templates on the same shared storage that were created for this {@link FollowEntry} or use its template name.
+   * Returns this node's VMs, plus other nodes' templates on the same shared storage that were
+   * created for this {@link FollowConfig} or use its template name.
    */
   private List<ProxmoxVm> visible() throws IOException, InterruptedException {
     String node = files.node();
@@ -94,7 +94,7 @@ record ProxmoxPlatform(
   /** Whether nodes share the storage. Calls the slow {@code pvesh} only for unknown types. */
   private boolean isShared() throws IOException, InterruptedException {
     Map<String, String> options = files.storage(entry.place());
-    return switch (options.getOrDefault(ProxmoxFiles.TYPE, "")) {
+    return switch (options.getOrDefault(ProxmoxConfigReader.TYPE, "")) {
       case "nfs", "cifs", "rbd", "glusterfs", "zfs" -> true;
       case "dir", "lvm", "lvmthin", "zfspool", "btrfs" ->
           options.getOrDefault("shared", "0").equals("1");
@@ -115,7 +115,7 @@ record ProxmoxPlatform(
   }
 
   @Override
-  public Optional<SpaceCheck> spaceCheck(NewTemplate template)
+  public Optional<SpaceCheck> spaceCheck(TemplateSpec template)
       throws IOException, InterruptedException, CommandFailure {
     ProxmoxHardware hardware = new ProxmoxHardware(entry, template);
     hardware.check();
@@ -137,7 +137,7 @@ record ProxmoxPlatform(
   }
 
   @Override
-  public void add(NewTemplate template, DiskFiles disks)
+  public void add(TemplateSpec template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
     ProxmoxHardware hardware = new ProxmoxHardware(entry, template);
     for (int tries = 1; !awaitOtherNodes(template.mark()); tries++) {
@@ -251,7 +251,10 @@ record ProxmoxPlatform(
     }
   }
 
-  /** Moves the pool, the tags and the name from the old templates to {@code wanted}. The name moves last, because a retry after a crash finds the old templates by it. */
+  /**
+   * Moves the pool, the tags and the name from the old templates to {@code wanted}. The name moves
+   * last, because a retry after a crash finds the old templates by it.
+   */
   @Override
   public void makeCurrent(Template wanted, List<Template> others)
       throws IOException, InterruptedException {

@@ -21,7 +21,9 @@ record ProxmoxStorage(
   /** The size of an EFI disk, of a cloud-init drive, and of a TPM's state. */
   private static final long SMALL_VOLUME_BYTES = 4 << 20;
 
-  /** Queries a storage's status. Throws if the storage is inactive or does not accept disk images. */
+  /**
+   * Queries a storage's status. Throws if the storage is inactive or does not accept disk images.
+   */
   static ProxmoxStorage of(String name, HostCommandRunner programs)
       throws IOException, InterruptedException {
     ProxmoxStorage storage =
@@ -60,11 +62,12 @@ record ProxmoxStorage(
   SpaceCheck room(
       String name,
       Map<String, String> options,
-      NewTemplate template,
+      TemplateSpec template,
       int smallVolumes,
       long emptyBytes) {
     long disks = isThin(options) ? template.fileBytes() : template.sizeBytes() + emptyBytes;
-    // On thick-provisioned ZFS, count the data twice: the template's snapshot needs space beyond the volume's reservation.
+    // On thick-provisioned ZFS, count the data twice: the template's snapshot needs space beyond
+    // the volume's reservation.
     disks += type.startsWith("zfs") && !isThin(options) ? template.fileBytes() : 0;
     return new SpaceCheck(
         "the storage " + name,

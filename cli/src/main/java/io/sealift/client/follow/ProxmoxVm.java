@@ -37,7 +37,8 @@ record ProxmoxVm(
   private static final Pattern UUID_FIELD = Pattern.compile("(?:^|,)uuid=([^,]+)");
 
   /**
-   * Parses a VM's configuration file: comments hold the description with URL escapes, and each snapshot has a section.
+   * Parses a VM's configuration file: comments hold the description with URL escapes, and each
+   * snapshot has a section.
    */
   static ProxmoxVm parse(String node, String id, String text, Instant changedAt) {
     List<String> description = new ArrayList<>();
@@ -93,8 +94,8 @@ record ProxmoxVm(
   }
 
   /**
-   * Maps each disk's device name to its volume, such as {@code local-lvm:base-100-disk-0}. Without CD and
-   * cloud-init drives.
+   * Maps each disk's device name to its volume, such as {@code local-lvm:base-100-disk-0}. Without
+   * CD and cloud-init drives.
    */
   Map<String, String> volumes() {
     Map<String, String> volumes = new TreeMap<>();
@@ -110,7 +111,8 @@ record ProxmoxVm(
   }
 
   /**
-   * Whether this is a linked clone that needs a disk of the template. A linked clone's volume name starts with the name of the template's volume.
+   * Whether this is a linked clone that needs a disk of the template. A linked clone's volume name
+   * starts with the name of the template's volume.
    */
   boolean needs(ProxmoxVm template) {
     return template.volumes().values().stream().anyMatch(base -> text.contains(base + "/"));

@@ -1,11 +1,11 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ClientCodec;
-import io.sealift.client.follow.TemplatePlatform.Template;
+import io.sealift.client.follow.VmTemplatePlatform.Template;
 import io.sealift.client.report.UserMessages;
-import io.sealift.protocol.view.DecisionStamp;
-import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
@@ -22,27 +22,31 @@ import java.util.stream.Stream;
  */
 public final class RollbackGuard {
   private final StateFile<Saved> file;
-  private final FollowEntry entry;
+  private final FollowConfig entry;
   private final boolean acceptsOlder;
   private final UserMessages notes;
   private Optional<Saved> saved;
 
   /**
-   * The guard's persistent state: the newest coordinator decision that this host has seen about an image.
+   * The guard's persistent state: the newest coordinator decision that this host has seen about an
+   * image.
    *
-   * @param version the version of the last current template; used when an interrupted update has left no template current
+   * @param version the version of the last current template; used when an interrupted update has
+   *     left no template current
    */
   record Saved(
       String image,
-      DecisionStamp newest,
+      DecisionSequenceNumber newest,
       Optional<Integer> version,
       Optional<OverruledRange> dropped) {}
 
   /**
-   * The coordinator decisions that the user has discarded by accepting an older decision with {@code --accept-older}. They are remembered because they look newer, so a site could otherwise replay them.
+   * The coordinator decisions that the user has discarded by accepting an older decision with
+   * {@code --accept-older}. They are remembered because they look newer, so a site could otherwise
+   * replay them.
    */
-  record OverruledRange(DecisionStamp after, DecisionStamp upTo) {
-    boolean contains(DecisionStamp stamp) {
+  record OverruledRange(DecisionSequenceNumber after, DecisionSequenceNumber upTo) {
+    boolean contains(DecisionSequenceNumber stamp) {
       return after.isBefore(stamp) && !upTo.isBefore(stamp);
     }
   }
@@ -50,9 +54,10 @@ public final class RollbackGuard {
   /**
    * Loads the guard's state file. A damaged file is treated as missing.
    *
-   * @param acceptsOlder whether to accept the site's latest version even if it looks outdated ({@code --accept-older})
+   * @param acceptsOlder whether to accept the site's latest version even if it looks outdated
+   *     ({@code --accept-older})
    */
-  public RollbackGuard(Path file, FollowEntry entry, boolean acceptsOlder, UserMessages notes) {
+  public RollbackGuard(Path file, FollowConfig entry, boolean acceptsOlder, UserMessages notes) {
     this.file = ClientCodec.file(file, Saved.class);
     this.entry = entry;
     this.acceptsOlder = acceptsOlder;
@@ -61,17 +66,19 @@ public final class RollbackGuard {
   }
 
   /**
-   * Returns whether the site's latest version must become the current template; false if the region is
-   * only behind the host. Saves the coordinator's newest decision about the image first, so that a site cannot undo it by breaking
-   * off the download.
+   * Returns whether the site's latest version must become the current template; false if the region
+   * is only behind the host. Saves the coordinator's newest decision about the image first, so that
+   * a site cannot undo it by breaking off the download.
    */
-  boolean admit(SiteImage latest, NameHistory history, List<Template> present) throws IOException {
-    // Fail if the state file needs a newer Sealift release. Ignoring the file would let a site roll this host back.
+  boolean admit(SiteImage latest, VersionWithdrawalHistory history, List<Template> present)
+      throws IOException {
+    // Fail if the state file needs a newer Sealift release. Ignoring the file would let a site roll
+    // this host back.
     var unused = file.readUnlessDamaged();
-    DecisionStamp stamp = history.stamp();
+    DecisionSequenceNumber stamp = history.stamp();
     String offer =
         "region %s offers %s:%d".formatted(entry.region(), entry.image(), latest.image().version());
-    Optional<DecisionStamp> newest = newest(present);
+    Optional<DecisionSequenceNumber> newest = newest(present);
     Optional<Integer> last = saved.flatMap(Saved::version);
     if (acceptsOlder) {
       save(new Saved(entry.image(), stamp, last, overrule(newest, stamp)));
@@ -110,7 +117,8 @@ public final class RollbackGuard {
                     : ""));
   }
 
-  private void requireCurrent(DecisionStamp stamp, Optional<DecisionStamp> newest, String offer)
+  private void requireCurrent(
+      DecisionSequenceNumber stamp, Optional<DecisionSequenceNumber> newest, String offer)
       throws OutdatedVersionException {
     if (dropped().filter(it -> it.contains(stamp)).isPresent()) {
       throw new OutdatedVersionException(
@@ -132,10 +140,12 @@ public final class RollbackGuard {
   }
 
   /**
-   * Returns the newest coordinator decision that this host knows of. Reads the templates' ownership tags as well as the state file, because the file may be lost, and other nodes may have added templates.
+   * Returns the newest coordinator decision that this host knows of. Reads the templates' ownership
+   * tags as well as the state file, because the file may be lost, and other nodes may have added
+   * templates.
    */
-  private Optional<DecisionStamp> newest(List<Template> present) {
-    Stream<DecisionStamp> marked =
+  private Optional<DecisionSequenceNumber> newest(List<Template> present) {
+    Stream<DecisionSequenceNumber> marked =
         present.stream()
             .map(template -> template.mark().seen())
             .filter(seen -> dropped().map(it -> it.upTo().isBefore(seen)).orElse(true));
@@ -143,10 +153,12 @@ public final class RollbackGuard {
   }
 
   /**
-   * Returns the coordinator decisions to reject after {@code --accept-older}: those already seen that are newer than {@code accepted}. Future decisions in the same journal as {@code accepted} stay valid.
+   * Returns the coordinator decisions to reject after {@code --accept-older}: those already seen
+   * that are newer than {@code accepted}. Future decisions in the same journal as {@code accepted}
+   * stay valid.
    */
   private Optional<OverruledRange> overrule(
-      Optional<DecisionStamp> newest, DecisionStamp accepted) {
+      Optional<DecisionSequenceNumber> newest, DecisionSequenceNumber accepted) {
     return Stream.concat(newest.stream(), dropped().map(OverruledRange::upTo).stream())
         .max(Comparator.naturalOrder())
         .filter(accepted::isBefore)
@@ -157,8 +169,8 @@ public final class RollbackGuard {
                     : new OverruledRange(endOfJournal(accepted), endOfJournal(highest)));
   }
 
-  private static DecisionStamp endOfJournal(DecisionStamp stamp) {
-    return new DecisionStamp(stamp.journal(), Long.MAX_VALUE);
+  private static DecisionSequenceNumber endOfJournal(DecisionSequenceNumber stamp) {
+    return new DecisionSequenceNumber(stamp.journal(), Long.MAX_VALUE);
   }
 
   /** Records the version that has become the current template. */

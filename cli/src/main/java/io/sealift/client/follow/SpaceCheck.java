@@ -10,7 +10,8 @@ import java.nio.file.Path;
  */
 public record SpaceCheck(String place, long neededBytes, long freeBytes, long totalBytes) {
   /**
-   * By default, the space that must stay free is the total size divided by this, but at most {@link #MAX_USUAL_RESERVE}.
+   * By default, the space that must stay free is the total size divided by this, but at most {@link
+   * #MAX_USUAL_RESERVE}.
    */
   private static final int USUAL_PARTS = 10;
 
@@ -31,14 +32,14 @@ public record SpaceCheck(String place, long neededBytes, long freeBytes, long to
   }
 
   /**
-   * Whether the template fits and leaves the required minimum of space free. A storage that reports no size always counts as
-   * large enough.
+   * Whether the template fits and leaves the required minimum of space free. A storage that reports
+   * no size always counts as large enough.
    */
-  boolean suffices(FollowEntry entry) {
+  boolean suffices(FollowConfig entry) {
     return totalBytes <= 0 || neededBytes <= freeBytes - reserve(entry);
   }
 
-  void require(FollowEntry entry, OwnershipTag mark) throws InsufficientSpaceException {
+  void require(FollowConfig entry, OwnershipTag mark) throws InsufficientSpaceException {
     if (!suffices(entry)) {
       throw new InsufficientSpaceException(
           "%s needs %s in %s, and %s must stay free, but only %s are free; make room, or lower --keep or --disk-reserve"
@@ -51,7 +52,7 @@ public record SpaceCheck(String place, long neededBytes, long freeBytes, long to
     }
   }
 
-  private long reserve(FollowEntry entry) {
+  private long reserve(FollowConfig entry) {
     return entry.reserveBytes().orElse(Math.min(MAX_USUAL_RESERVE, totalBytes / USUAL_PARTS));
   }
 }

@@ -12,7 +12,10 @@ import java.util.HexFormat;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/** Writes the tar archives that Incus and OCI registries import, and computes the SHA-256 hashes that identify them. */
+/**
+ * Writes the tar archives that Incus and OCI registries import, and computes the SHA-256 hashes
+ * that identify them.
+ */
 final class TarFile {
   private TarFile() {}
 

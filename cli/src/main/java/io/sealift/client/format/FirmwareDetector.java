@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.zip.CRC32;
 
 /**
- * Finds out from partition tables and boot sectors which firmware can boot an image. Reports no result when in doubt, because a result can make the coordinator refuse an import. The layouts are those of the UEFI
- * specification, chapter 5.
+ * Finds out from partition tables and boot sectors which firmware can boot an image. Reports no
+ * result when in doubt, because a result can make the coordinator refuse an import. The layouts are
+ * those of the UEFI specification, chapter 5.
  */
 public final class FirmwareDetector {
   private static final int SECTOR_BYTES = 512;
@@ -36,7 +37,10 @@ public final class FirmwareDetector {
   private static final int GPT_HEADER_BYTES = 92;
   private static final int GPT_ENTRY_BYTES = 128;
 
-  /** The GPT type of an EFI system partition, C12A7328-F81F-11D2-BA4B-00A0C93EC93B, in the order of the bytes on the disk. */
+  /**
+   * The GPT type of an EFI system partition, C12A7328-F81F-11D2-BA4B-00A0C93EC93B, in the order of
+   * the bytes on the disk.
+   */
   private static final String GPT_ESP = "28732ac11ff8d211ba4b00a0c93ec93b";
 
   /** The GPT partition type "basic data", which may hold FAT. */
@@ -54,7 +58,10 @@ public final class FirmwareDetector {
     WITHOUT_ESP,
     IN_DOUBT,
     WITH_ESP,
-    /** A Windows GPT disk with an EFI system partition. It boots only by UEFI, although Windows also writes BIOS boot code to it. */
+    /**
+     * A Windows GPT disk with an EFI system partition. It boots only by UEFI, although Windows also
+     * writes BIOS boot code to it.
+     */
     WINDOWS_GPT
   }
 

@@ -33,7 +33,7 @@ public record ImageInspector(boolean allowsTruncated) {
    */
   public InspectedImage inspect(Path path, ImageFormat declared)
       throws IOException, ImageRefusedException {
-    return inspect(DiskSource.whole(path), declared);
+    return inspect(DiskFileRange.whole(path), declared);
   }
 
   /**
@@ -41,7 +41,7 @@ public record ImageInspector(boolean allowsTruncated) {
    *
    * @throws ImageRefusedException if it has another format or is not known to be harmless
    */
-  public InspectedImage inspect(DiskSource source, ImageFormat declared)
+  public InspectedImage inspect(DiskFileRange source, ImageFormat declared)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
       BoundedImageReader bytes =
@@ -60,7 +60,7 @@ public record ImageInspector(boolean allowsTruncated) {
    *
    * @throws ImageRefusedException if the file becomes shorter while it is read
    */
-  public Optional<FileKind> detectKind(DiskSource source)
+  public Optional<FileKind> detectKind(DiskFileRange source)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
       BoundedImageReader bytes =

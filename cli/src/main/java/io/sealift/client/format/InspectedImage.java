@@ -2,19 +2,19 @@ package io.sealift.client.format;
 
 /** A disk image that {@link ImageInspector} accepted. {@link QemuImg} converts only these. */
 public final class InspectedImage {
-  private final DiskSource source;
+  private final DiskFileRange source;
   private final ImageFormat format;
   private final long sizeBytes;
   private final boolean verbatim;
 
-  InspectedImage(DiskSource source, ImageFormat format, long sizeBytes, boolean verbatim) {
+  InspectedImage(DiskFileRange source, ImageFormat format, long sizeBytes, boolean verbatim) {
     this.source = source;
     this.format = format;
     this.sizeBytes = sizeBytes;
     this.verbatim = verbatim;
   }
 
-  public DiskSource source() {
+  public DiskFileRange source() {
     return source;
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.client.format;
 
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.client.nbd.PrivateNbdServer;
+import io.sealift.client.nbd.SingleClientNbdServer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import java.io.EOFException;
@@ -19,11 +19,11 @@ final class NbdInputServer implements AutoCloseable {
   private static final int SECTOR_BYTES = 512;
 
   private final FileChannel file;
-  private final PrivateNbdServer server;
+  private final SingleClientNbdServer server;
 
   private NbdInputServer(FileChannel file) throws IOException {
     this.file = file;
-    this.server = new PrivateNbdServer(new SectorPaddedFile(file, file.size()));
+    this.server = new SingleClientNbdServer(new SectorPaddedFile(file, file.size()));
   }
 
   /** Opens the file and waits for the client in the background. */

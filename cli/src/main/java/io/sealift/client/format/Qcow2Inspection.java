@@ -208,7 +208,10 @@ final class Qcow2Inspection {
     }
   }
 
-  /** Returns a cluster's length in bytes up to its last allocated subcluster. {@code allocated} has one bit for each of the 32 subclusters. */
+  /**
+   * Returns a cluster's length in bytes up to its last allocated subcluster. {@code allocated} has
+   * one bit for each of the 32 subclusters.
+   */
   private long subclusterBytes(int allocated) {
     return clusterBytes() / Integer.SIZE * (Integer.SIZE - Integer.numberOfLeadingZeros(allocated));
   }

@@ -120,7 +120,8 @@ public final class QemuImg {
   }
 
   /**
-   * Builds the JSON source options with an explicit format, so that {@code qemu-img} does no format probing and opens no other file.
+   * Builds the JSON source options with an explicit format, so that {@code qemu-img} does no format
+   * probing and opens no other file.
    */
   private static ObjectNode description(InspectedImage image, ObjectNode file) {
     ObjectNode content = StrictJson.mapper().createObjectNode();
@@ -129,7 +130,8 @@ public final class QemuImg {
     }
     content.put("driver", image.format().driver()).putNull("backing");
     if (image.format() == ImageFormat.VHD) {
-      // Use the VHD's stated size. By default, qemu-img derives it from the CHS geometry, which most writers round down.
+      // Use the VHD's stated size. By default, qemu-img derives it from the CHS geometry, which
+      // most writers round down.
       content.put("force_size_calc", "current_size");
     }
     if (image.source().offset() == 0) {
@@ -183,7 +185,10 @@ public final class QemuImg {
     }
   }
 
-  /** Saves the start of qemu-img's stderr in {@code said}. Reads and discards the rest, so that the program never blocks on its output. */
+  /**
+   * Saves the start of qemu-img's stderr in {@code said}. Reads and discards the rest, so that the
+   * program never blocks on its output.
+   */
   private static void drain(InputStream errors, ByteArrayOutputStream said) throws IOException {
     while (errors.available() > 0) {
       byte[] next = errors.readNBytes(errors.available());

@@ -27,8 +27,8 @@ final class Sandbox implements AutoCloseable {
   private static final long PROBE_SECONDS = 30;
 
   /**
-   * Options of {@code bwrap}. The sandbox gets no device files, because root could change their modes even
-   * without capabilities. The empty pipe of standard input replaces {@code /dev/null}.
+   * Options of {@code bwrap}. The sandbox gets no device files, because root could change their
+   * modes even without capabilities. The empty pipe of standard input replaces {@code /dev/null}.
    */
   private static final String SANDBOX =
       """
@@ -49,12 +49,16 @@ final class Sandbox implements AutoCloseable {
     this.served = served;
   }
 
-  /** Prepares a run in the sandbox. The caller must first check with {@link #sandboxProblem} that sandboxing works. */
+  /**
+   * Prepares a run in the sandbox. The caller must first check with {@link #sandboxProblem} that
+   * sandboxing works.
+   */
   static Sandbox inSandbox(Path input) throws IOException, InterruptedException {
     Optional<Path> name = nameOf(input);
     if (name.isPresent()) {
       List<String> sandbox = sandbox(name.get());
-      // Test that the sandbox can open the input: without capabilities, even root may be unable to read another user's file.
+      // Test that the sandbox can open the input: without capabilities, even root may be unable to
+      // read another user's file.
       if (failureOf(sandbox, "/bin/sh", "-c", "exec <" + INPUT).isEmpty()) {
         return new Sandbox(sandbox, INPUT, Optional.empty());
       }
@@ -127,7 +131,8 @@ final class Sandbox implements AutoCloseable {
   Process start(List<String> command, Path output, long memoryBytes, long outputBytes)
       throws IOException, InterruptedException {
     List<String> words = new ArrayList<>();
-    // Make the child die with this process, even after kill -9. Test first, because old setpriv versions lack --pdeathsig.
+    // Make the child die with this process, even after kill -9. Test first, because old setpriv
+    // versions lack --pdeathsig.
     List<String> setpriv = ifInstalled("setpriv", "--pdeathsig", "KILL");
     if (failureOf(setpriv, "/bin/sh", "-c", ":").isEmpty()) {
       words.addAll(setpriv);

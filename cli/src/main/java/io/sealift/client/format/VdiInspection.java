@@ -42,11 +42,13 @@ final class VdiInspection {
         "it is a differencing disk, which needs its parent; merge them with VBoxManage"
             + " clonemedium FILE WHOLE.vdi");
     refuseIf(header.getInt(360) != SECTOR_BYTES, "its sector size must be 512 bytes");
-    // Also refuse per-block extra bytes (header offset 380), which qemu-img would misread as disk data.
+    // Also refuse per-block extra bytes (header offset 380), which qemu-img would misread as disk
+    // data.
     refuseIf(
         header.getInt(376) != BLOCK_BYTES || header.getInt(380) != 0,
         "its block size must be 1 MiB");
-    // Accept a size that is not sector-aligned, because VBoxManage convertfromraw writes such files.
+    // Accept a size that is not sector-aligned, because VBoxManage convertfromraw writes such
+    // files.
     sizeBytes = header.getLong(368);
     ImageInspector.requireSize(sizeBytes);
     long tableOffset = Integer.toUnsignedLong(header.getInt(340));

@@ -40,7 +40,8 @@ final class VhdInspection {
         type != FIXED && type != DYNAMIC,
         "only fixed and dynamic disks can be imported, not differencing disks");
     refuseIf(sizeBytes < 1 || sizeBytes % SECTOR_BYTES != 0, "the disk's size is wrong");
-    // The disk type must agree with the start of the file, because other programs prefer a footer copy found there.
+    // The disk type must agree with the start of the file, because other programs prefer a footer
+    // copy found there.
     refuseIf((type == DYNAMIC) != isDynamic(file), "its footer and the start of the file differ");
     if (type == FIXED) {
       refuseIf(file.size() - FOOTER_BYTES < sizeBytes, "the file is shorter than the disk");
@@ -50,7 +51,9 @@ final class VhdInspection {
     }
   }
 
-  /** Whether the VHD is dynamic: such a file starts with a copy of its footer instead of disk data. */
+  /**
+   * Whether the VHD is dynamic: such a file starts with a copy of its footer instead of disk data.
+   */
   static boolean isDynamic(BoundedImageReader file) throws IOException, ImageRefusedException {
     return file.has(0, "conectix");
   }

@@ -31,7 +31,10 @@ final class VhdxInspection {
   private static final int SECTOR_BYTES = 512;
   private static final int MAX_BLOCK_BYTES = 256 << 20;
 
-  /** The disk bytes in one VHDX chunk. In the block table, a sector bitmap entry follows the entries of each chunk. */
+  /**
+   * The disk bytes in one VHDX chunk. In the block table, a sector bitmap entry follows the entries
+   * of each chunk.
+   */
   private static final long CHUNK_BYTES = 4L << 30;
 
   private static final int REQUIRED_REGION = 1;
@@ -57,7 +60,10 @@ final class VhdxInspection {
   private final ExtentOverlapDetector used = new ExtentOverlapDetector();
   private final long sizeBytes;
 
-  /** A byte range of the VHDX file, such as a VHDX region or a metadata item. The offset counts from the start of the file. */
+  /**
+   * A byte range of the VHDX file, such as a VHDX region or a metadata item. The offset counts from
+   * the start of the file.
+   */
   private record Part(long offset, long length) {}
 
   VhdxInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
@@ -71,7 +77,8 @@ final class VhdxInspection {
         (parameters.getInt(4) & HAS_PARENT) != 0 || items.containsKey(PARENT),
         "it is a differencing disk, which needs its parent; merge them in Hyper-V with"
             + " Convert-VHD FILE WHOLE.vhdx -VHDType Dynamic");
-    // Check only the logical sector size. The physical size (4 KiB by default in Hyper-V) is just a hint for the guest.
+    // Check only the logical sector size. The physical size (4 KiB by default in Hyper-V) is just a
+    // hint for the guest.
     refuseIf(
         item(items, LOGICAL, 4).getInt(0) != SECTOR_BYTES,
         "its logical sectors do not have 512 bytes, so a VM would not find its partitions; copy"

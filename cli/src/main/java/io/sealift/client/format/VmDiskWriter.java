@@ -53,12 +53,18 @@ public final class VmDiskWriter {
     this.passphrase = passphrase;
   }
 
-  /** Creates an empty qcow2 overlay with an NBD export as its backing file, without connecting to the export. */
+  /**
+   * Creates an empty qcow2 overlay with an NBD export as its backing file, without connecting to
+   * the export.
+   */
   public void link(NbdAddress backing, long sizeBytes) throws IOException, InterruptedException {
     create(sizeBytes, "-u", "-F", "raw", "-b", source(backing, RECONNECT_SECONDS));
   }
 
-  /** Copies an NBD export into a standalone qcow2 file, over one connection. Its holes take no space. */
+  /**
+   * Copies an NBD export into a standalone qcow2 file, over one connection. Its holes take no
+   * space.
+   */
   public void copy(NbdAddress from, long sizeBytes, QemuImg.Watchdog<IOException> watchdog)
       throws IOException, InterruptedException {
     create(sizeBytes);
@@ -69,7 +75,10 @@ public final class VmDiskWriter {
         watchdog);
   }
 
-  /** Changes the qcow2 overlay's backing file to another NBD export, which must have the same content. Fails while a VM uses the file. */
+  /**
+   * Changes the qcow2 overlay's backing file to another NBD export, which must have the same
+   * content. Fails while a VM uses the file.
+   */
   public void relink(NbdAddress backing) throws IOException, InterruptedException {
     run(
         "rebase",

@@ -80,8 +80,8 @@ final class VmdkInspection {
   }
 
   /**
-   * Refuses a reference to a parent disk ({@code parentFileNameHint}) in the 20 sectors after the header. Other programs search them all, even
-   * if the descriptor is shorter.
+   * Refuses a reference to a parent disk ({@code parentFileNameHint}) in the 20 sectors after the
+   * header. Other programs search them all, even if the descriptor is shorter.
    */
   private void refuseParent() throws IOException, ImageRefusedException {
     int length = (int) Math.min(PARENT_RANGE_BYTES, file.size() - SECTOR_BYTES);
@@ -103,14 +103,18 @@ final class VmdkInspection {
         "its compression is unknown");
   }
 
-  /** Reads the footer and checks that it matches the header, because some programs use the footer instead. */
+  /**
+   * Reads the footer and checks that it matches the header, because some programs use the footer
+   * instead.
+   */
   private ByteBuffer footer(ByteBuffer header) throws IOException, ImageRefusedException {
     ByteBuffer footer =
         file.read(file.size() - FOOTER_FROM_END, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
     refuseIf(
         footer.getInt(0) != header.getInt(0), "its footer is missing; the file may be cut off");
     for (int i = 0; i < SECTOR_BYTES; i++) {
-      // The grain directory offsets and the overhead field may differ: a streaming writer knows them only when it writes the footer.
+      // The grain directory offsets and the overhead field may differ: a streaming writer knows
+      // them only when it writes the footer.
       boolean mayDiffer = i >= 48 && i < 72;
       refuseIf(!mayDiffer && footer.get(i) != header.get(i), "its footer differs from its header");
     }
@@ -148,7 +152,8 @@ final class VmdkInspection {
     ByteBuffer table = file.read(offset, ENTRIES_PER_TABLE * 4, ByteOrder.LITTLE_ENDIAN);
     for (int i = 0; i < ENTRIES_PER_TABLE; i++) {
       long sector = Integer.toUnsignedLong(table.getInt(i * 4));
-      // For a compressed grain, check only its first sector, because its length varies; qemu-img detects truncation.
+      // For a compressed grain, check only its first sector, because its length varies; qemu-img
+      // detects truncation.
       long sectors = compressed ? 1 : Math.max(1, Math.min(grain, capacity - start - i * grain));
       refuseIf(
           sector > 1 && !file.holds(sector * SECTOR_BYTES, sectors * SECTOR_BYTES),

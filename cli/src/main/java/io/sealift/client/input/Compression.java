@@ -24,7 +24,10 @@ public enum Compression {
   ZSTD(FileKind.ZSTD, ".zst"),
   BZIP2(FileKind.BZIP2, ".bz2");
 
-  /** The xz decoder's memory limit: twice the need of {@code xz -9} files. The zstd decoder has a built-in limit of 128 MiB. */
+  /**
+   * The xz decoder's memory limit: twice the need of {@code xz -9} files. The zstd decoder has a
+   * built-in limit of 128 MiB.
+   */
   private static final int XZ_MEMORY_KIB = 130 << 10;
 
   private final FileKind kind;
@@ -88,7 +91,8 @@ public enum Compression {
   }
 
   /**
-   * Limits how many compressed bytes one read may consume, because Commons Compress would buffer a gzip header of any length in memory.
+   * Limits how many compressed bytes one read may consume, because Commons Compress would buffer a
+   * gzip header of any length in memory.
    */
   private static final class ReadLimitInputStream extends ProxyInputStream {
     private static final int MAX_BYTES = 16 << 20;
@@ -109,8 +113,8 @@ public enum Compression {
   }
 
   /**
-   * Holds back the last byte of each read until the next read. Otherwise the zstd library would not notice a
-   * truncated frame if the frame before it ended in the same read.
+   * Holds back the last byte of each read until the next read. Otherwise the zstd library would not
+   * notice a truncated frame if the frame before it ended in the same read.
    */
   private static final class LastByteDeferringInputStream extends PushbackInputStream {
     LastByteDeferringInputStream(InputStream packed) {

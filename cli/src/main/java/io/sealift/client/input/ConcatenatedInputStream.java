@@ -1,6 +1,6 @@
 package io.sealift.client.input;
 
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,25 +10,28 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** Reads several file ranges as one stream, and reports the number of bytes read. Used by one thread. */
+/**
+ * Reads several file ranges as one stream, and reports the number of bytes read. Used by one
+ * thread.
+ */
 final class ConcatenatedInputStream extends InputStream {
-  private final Iterator<DiskSource> parts;
+  private final Iterator<DiskFileRange> parts;
   private final LongConsumer progress;
   private InputStream current = InputStream.nullInputStream();
   private long left;
   private long done;
 
   /** {@code progress} gets the number of all bytes that were read so far. */
-  ConcatenatedInputStream(List<DiskSource> parts, LongConsumer progress) {
+  ConcatenatedInputStream(List<DiskFileRange> parts, LongConsumer progress) {
     this.parts = parts.iterator();
     this.progress = progress;
   }
 
-  static long sizeBytes(List<DiskSource> parts) {
-    return parts.stream().mapToLong(DiskSource::sizeBytes).sum();
+  static long sizeBytes(List<DiskFileRange> parts) {
+    return parts.stream().mapToLong(DiskFileRange::sizeBytes).sum();
   }
 
-  static byte[] bytesOf(DiskSource part) throws IOException {
+  static byte[] bytesOf(DiskFileRange part) throws IOException {
     try (InputStream stream = new ConcatenatedInputStream(List.of(part), done -> {})) {
       return stream.readAllBytes();
     }
@@ -43,7 +46,7 @@ final class ConcatenatedInputStream extends InputStream {
   @Override
   public int read(byte[] into, int offset, int length) throws IOException {
     while (left == 0 && parts.hasNext()) {
-      DiskSource part = parts.next();
+      DiskFileRange part = parts.next();
       current.close();
       current = Channels.newInputStream(FileChannel.open(part.path()).position(part.offset()));
       left = part.sizeBytes();

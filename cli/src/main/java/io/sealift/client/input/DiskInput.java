@@ -10,17 +10,20 @@ import java.util.Optional;
  * The place from which an import reads disks: a local file, standard input, a URL or an NBD export.
  */
 public sealed interface DiskInput {
-  /** A file or a block device, or {@link PipedDisk#ARGUMENT} for standard input. */
+  /** A file or a block device, or {@link StdinDisk#ARGUMENT} for standard input. */
   record FromFile(Path path) implements DiskInput {
     @Override
     public Optional<String> fileName() {
-      return path.equals(PipedDisk.ARGUMENT)
+      return path.equals(StdinDisk.ARGUMENT)
           ? Optional.empty()
           : Optional.ofNullable(path.getFileName()).map(Path::toString);
     }
   }
 
-  /** The export of an NBD server. It has no file name, because an export name such as {@code vda} is a poor default for an image's name. */
+  /**
+   * The export of an NBD server. It has no file name, because an export name such as {@code vda} is
+   * a poor default for an image's name.
+   */
   record FromNbd(NbdAddress address) implements DiskInput {
     @Override
     public Optional<String> fileName() {
@@ -28,7 +31,10 @@ public sealed interface DiskInput {
     }
   }
 
-  /** A file at an HTTP or HTTPS URL. It must be downloaded before {@link InspectedFiles} can open it. */
+  /**
+   * A file at an HTTP or HTTPS URL. It must be downloaded before {@link ImportSourceDisks} can open
+   * it.
+   */
   record FromUrl(DownloadUrl address) implements DiskInput {
     @Override
     public Optional<String> fileName() {
@@ -43,8 +49,8 @@ public sealed interface DiskInput {
   Optional<String> fileName();
 
   /**
-   * Parses a command-line argument as a path, URL or NBD address. This is not a picocli converter, because picocli's error messages would repeat a URL's
-   * secrets.
+   * Parses a command-line argument as a path, URL or NBD address. This is not a picocli converter,
+   * because picocli's error messages would repeat a URL's secrets.
    *
    * @param label names the argument in a message
    * @throws CommandFailure with {@code USAGE} if the URL or NBD address is malformed

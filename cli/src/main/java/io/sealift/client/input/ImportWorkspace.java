@@ -1,7 +1,7 @@
 package io.sealift.client.input;
 
 import io.sealift.client.disk.DiskFile;
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
 import io.sealift.client.format.QemuImg;
@@ -71,7 +71,7 @@ public final class ImportWorkspace implements AutoCloseable {
   }
 
   /** Opens parts of files as one stream, and shows its progress under this name and state. */
-  InputStream read(List<DiskSource> parts, String name, String state) {
+  InputStream read(List<DiskFileRange> parts, String name, String state) {
     long total = ConcatenatedInputStream.sizeBytes(parts);
     return new ConcatenatedInputStream(
         parts, done -> displayFor(total).report(name, state, done, total));
@@ -81,14 +81,15 @@ public final class ImportWorkspace implements AutoCloseable {
     return bytes < SHOWN_BYTES ? ProgressDisplay.SILENT : display;
   }
 
-  DiskSource joined(List<DiskSource> parts, String name) throws IOException, ImageRefusedException {
+  DiskFileRange joined(List<DiskFileRange> parts, String name)
+      throws IOException, ImageRefusedException {
     try (InputStream stream = read(parts, name, "unpacking")) {
       return saved(into -> stream.readNBytes(into, 0, into.length));
     }
   }
 
   /** Unpacks parts of files into one temporary file. */
-  DiskSource unpacked(List<DiskSource> parts, String name, Compression compression)
+  DiskFileRange unpacked(List<DiskFileRange> parts, String name, Compression compression)
       throws IOException, ImageRefusedException {
     try (InputStream packed = read(parts, name, "unpacking");
         InputStream plain = decoded(compression, () -> compression.unpack(packed))) {
@@ -125,7 +126,7 @@ public final class ImportWorkspace implements AutoCloseable {
   }
 
   /** Writes all of the reader's bytes to a sparse temporary file. */
-  DiskSource saved(ChunkReader pieces) throws IOException, ImageRefusedException {
+  DiskFileRange saved(ChunkReader pieces) throws IOException, ImageRefusedException {
     Path path = newFile();
     byte[] piece = new byte[PIECE_BYTES];
     long size = 0;
@@ -143,7 +144,7 @@ public final class ImportWorkspace implements AutoCloseable {
       }
       file.setLength(size);
     }
-    return new DiskSource(path, 0, size);
+    return new DiskFileRange(path, 0, size);
   }
 
   /**
@@ -153,14 +154,16 @@ public final class ImportWorkspace implements AutoCloseable {
    */
   Path raw(InspectedImage image, String name, long sizeBytes)
       throws IOException, InterruptedException, ImageRefusedException {
-    DiskSource source = image.source();
+    DiskFileRange source = image.source();
     if (image.isVerbatim() && source.offset() == 0 && image.sizeBytes() == sizeBytes) {
       return source.path();
     }
     Path raw;
     if (image.isVerbatim()) {
       raw =
-          joined(List.of(new DiskSource(source.path(), source.offset(), image.sizeBytes())), name)
+          joined(
+                  List.of(new DiskFileRange(source.path(), source.offset(), image.sizeBytes())),
+                  name)
               .path();
     } else {
       raw = newFile();
@@ -181,7 +184,10 @@ public final class ImportWorkspace implements AutoCloseable {
     return resized(raw, sizeBytes);
   }
 
-  /** Estimates qemu-img's progress as the end of the last data in its sparse output, which it writes sequentially. The search starts at the offset {@code known}. */
+  /**
+   * Estimates qemu-img's progress as the end of the last data in its sparse output, which it writes
+   * sequentially. The search starts at the offset {@code known}.
+   */
   private static long endOfData(Path raw, long known, long sizeBytes) throws IOException {
     if (Files.size(raw) < sizeBytes) {
       return known;

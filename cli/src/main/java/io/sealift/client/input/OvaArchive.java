@@ -4,7 +4,7 @@ import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
 import io.sealift.client.download.ChecksumLine;
 import io.sealift.client.format.ConversionException;
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.FileKind;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageInspector;
@@ -30,21 +30,25 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * An OVA: a tar archive with the description of a machine, its disks, and usually a manifest. The import fails unless every described disk can be read.
+ * An OVA: a tar archive with the description of a machine, its disks, and usually a manifest. The
+ * import fails unless every described disk can be read.
  */
 final class OvaArchive {
   private static final int MAX_TEXT_BYTES = 8 << 20;
 
   private final ImportWorkspace workspace;
-  private final Map<String, DiskSource> files;
+  private final Map<String, DiskFileRange> files;
   private final OvfDescription description;
   private final boolean hasManifest;
 
   /** The disks in order, each with the names of its chunks or of its one file. */
   private final Map<VirtualDisk, List<String>> disks = new LinkedHashMap<>();
 
-  /** Reads the OVF descriptor, and checks the archive's files against the descriptor and the checksum manifest. Parses no disk. */
-  OvaArchive(DiskSource archive, ImportWorkspace workspace)
+  /**
+   * Reads the OVF descriptor, and checks the archive's files against the descriptor and the
+   * checksum manifest. Parses no disk.
+   */
+  OvaArchive(DiskFileRange archive, ImportWorkspace workspace)
       throws IOException, ImageRefusedException {
     this.workspace = workspace;
     files = withoutFolder(TarIndex.read(archive));
@@ -75,7 +79,7 @@ final class OvaArchive {
    * Removes the common folder from the names, because {@code tar cf vm.ova vm/} puts all files into
    * one.
    */
-  private static Map<String, DiskSource> withoutFolder(Map<String, DiskSource> all) {
+  private static Map<String, DiskFileRange> withoutFolder(Map<String, DiskFileRange> all) {
     String folder =
         all.keySet().stream()
             .findFirst()
@@ -84,7 +88,7 @@ final class OvaArchive {
     if (!all.keySet().stream().allMatch(name -> name.startsWith(folder))) {
       return all;
     }
-    Map<String, DiskSource> inside = new LinkedHashMap<>();
+    Map<String, DiskFileRange> inside = new LinkedHashMap<>();
     all.forEach((name, file) -> inside.put(name.substring(folder.length()), file));
     return inside;
   }
@@ -95,8 +99,11 @@ final class OvaArchive {
         Optional.empty(), Optional.empty(), description.firmware(), description.isWindows());
   }
 
-  /** Converts all disks to raw format and lists them for the user. Warns about archive members that are not imported. */
-  List<RawDisk> disks(ImportFormatRules rules)
+  /**
+   * Converts all disks to raw format and lists them for the user. Warns about archive members that
+   * are not imported.
+   */
+  List<RawDisk> disks(ImportFormatResolver rules)
       throws IOException, InterruptedException, ImageRefusedException {
     List<RawDisk> raw = new ArrayList<>();
     List<String> shown = new ArrayList<>();
@@ -140,7 +147,10 @@ final class OvaArchive {
     return new ImageRefusedException("disk %s: %s".formatted(disk.name(), problem.getMessage()));
   }
 
-  /** Reads the archive's only file with this extension, ignoring the "._NAME" metadata files that macOS tar adds. */
+  /**
+   * Reads the archive's only file with this extension, ignoring the "._NAME" metadata files that
+   * macOS tar adds.
+   */
   private Optional<byte[]> text(String ending) throws IOException, ImageRefusedException {
     List<String> names =
         files.keySet().stream()
@@ -151,7 +161,7 @@ final class OvaArchive {
     if (names.isEmpty()) {
       return Optional.empty();
     }
-    DiskSource file = sources(names).get(0);
+    DiskFileRange file = sources(names).get(0);
     refuseIf(
         file.sizeBytes() > MAX_TEXT_BYTES,
         "%s is larger than %s",
@@ -171,7 +181,8 @@ final class OvaArchive {
         file.sizeBytes().isEmpty() && file.isChunked(),
         "the OVF file states no size, so a chunk may be missing");
     long size = ConcatenatedInputStream.sizeBytes(sources(names));
-    // Ignore a wrong declared size if the OVA has checksums, because govc and Packer write wrong sizes. A chunked file must still match, because checksums cannot reveal a missing chunk.
+    // Ignore a wrong declared size if the OVA has checksums, because govc and Packer write wrong
+    // sizes. A chunked file must still match, because checksums cannot reveal a missing chunk.
     refuseIf(
         file.sizeBytes().orElse(size) != size && (file.isChunked() || !hasManifest),
         "the archive has %d bytes of it, but the OVF file states %d; get the file again, or unpack"
@@ -199,7 +210,7 @@ final class OvaArchive {
     }
   }
 
-  private List<DiskSource> sources(List<String> names) {
+  private List<DiskFileRange> sources(List<String> names) {
     return names.stream().map(files::get).toList();
   }
 
@@ -232,9 +243,9 @@ final class OvaArchive {
     }
   }
 
-  private Path convert(VirtualDisk disk, List<DiskSource> parts, ImportFormatRules rules)
+  private Path convert(VirtualDisk disk, List<DiskFileRange> parts, ImportFormatResolver rules)
       throws IOException, InterruptedException, ImageRefusedException {
-    DiskSource source = parts.get(0);
+    DiskFileRange source = parts.get(0);
     if (disk.file().orElseThrow().isGzip()) {
       source = workspace.unpacked(parts, disk.name(), Compression.GZIP);
     } else if (parts.size() > 1) {
@@ -254,7 +265,7 @@ final class OvaArchive {
    * Determines a disk's format from its file name, or else the OVF description, or else its
    * content.
    */
-  private ImageFormat format(VirtualDisk disk, DiskSource source)
+  private ImageFormat format(VirtualDisk disk, DiskFileRange source)
       throws IOException, ImageRefusedException {
     Optional<FileKind> kind = new ImageInspector().detectKind(source);
     Optional<ImageFormat> format =

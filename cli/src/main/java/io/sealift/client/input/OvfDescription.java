@@ -111,7 +111,10 @@ final class OvfDescription {
     return List.copyOf(disks.values());
   }
 
-  /** Whether a different disk occupies address 0 of this disk's controller, so that this disk may not be the boot disk. */
+  /**
+   * Whether a different disk occupies address 0 of this disk's controller, so that this disk may
+   * not be the boot disk.
+   */
   boolean isAttachedLater(VirtualDisk disk) {
     List<Map<String, String>> drives =
         items().stream().filter(item -> diskOf(item).isPresent()).toList();

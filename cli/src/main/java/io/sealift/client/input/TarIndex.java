@@ -4,7 +4,7 @@ import static io.sealift.client.format.ImageRefusedException.refuseIf;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.protocol.message.TextSanitizer;
 import java.io.ByteArrayInputStream;
@@ -22,7 +22,8 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 /**
  * Finds the files of a tar archive without unpacking it. It refuses the features that tar
  * implementations interpret differently: links, sparse files, folders with content, repeated names
- * and stacked headers. So the import sees the same files as a user who unpacks the archive to inspect it.
+ * and stacked headers. So the import sees the same files as a user who unpacks the archive to
+ * inspect it.
  */
 final class TarIndex {
   private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
@@ -40,14 +41,15 @@ final class TarIndex {
   private TarIndex() {}
 
   /** Returns the files by their names, in the order of the archive. */
-  static Map<String, DiskSource> read(DiskSource archive)
+  static Map<String, DiskFileRange> read(DiskFileRange archive)
       throws IOException, ImageRefusedException {
-    Map<String, DiskSource> files = new LinkedHashMap<>();
+    Map<String, DiskFileRange> files = new LinkedHashMap<>();
     long position = 0;
     for (int count = 0; position < archive.sizeBytes(); count++) {
       byte[] head = bytes(archive, position, MAX_HEADER_BYTES);
       if (head[0] == 0) {
-        // Accept the end marker only if zeros follow: a single zeroed header could otherwise hide later files, such as the OVA's checksums.
+        // Accept the end marker only if zeros follow: a single zeroed header could otherwise hide
+        // later files, such as the OVA's checksums.
         byte[] end = bytes(archive, position, CHECKED_END_BYTES);
         refuseIf(!Arrays.equals(end, new byte[end.length]), DAMAGED);
         break;
@@ -66,7 +68,7 @@ final class TarIndex {
       } else {
         refuseIf(!isPlain(name), "the archive has a file with the unsafe name \"%s\"", name);
         refuseIf(files.containsKey(name), "the archive has two files named %s", name);
-        files.put(name, new DiskSource(archive.path(), archive.offset() + start, size));
+        files.put(name, new DiskFileRange(archive.path(), archive.offset() + start, size));
       }
       position = start + padded(size);
     }
@@ -131,9 +133,9 @@ final class TarIndex {
     return (size + RECORD_BYTES - 1) / RECORD_BYTES * RECORD_BYTES;
   }
 
-  private static byte[] bytes(DiskSource archive, long position, int most) throws IOException {
+  private static byte[] bytes(DiskFileRange archive, long position, int most) throws IOException {
     return ConcatenatedInputStream.bytesOf(
-        new DiskSource(
+        new DiskFileRange(
             archive.path(),
             archive.offset() + position,
             Math.min(most, archive.sizeBytes() - position)));

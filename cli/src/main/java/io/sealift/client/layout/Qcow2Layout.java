@@ -17,7 +17,7 @@ import java.util.TreeMap;
  *
  * <p>Needs 1 KiB of memory for each 512 MiB that have any data. Immutable.
  */
-public final class Qcow2Layout implements DiskLayout {
+public final class Qcow2Layout implements ExportFileLayout {
   private static final int CLUSTER_BITS = 16;
   public static final int CLUSTER_BYTES = 1 << CLUSTER_BITS;
 
@@ -62,7 +62,8 @@ public final class Qcow2Layout implements DiskLayout {
     }
     refcountTable = L1_TABLE + count(l1Entries(), ENTRIES);
     int others = refcountTable + tables.size() + clustersBefore[tables.size()];
-    // Add refcount blocks until they cover all clusters, including themselves and the refcount table.
+    // Add refcount blocks until they cover all clusters, including themselves and the refcount
+    // table.
     int blocks = count(others, REFCOUNTS);
     while (blocks * REFCOUNTS < others + blocks + count(blocks, ENTRIES)) {
       blocks++;
@@ -111,7 +112,8 @@ public final class Qcow2Layout implements DiskLayout {
   }
 
   /**
-   * Converts a qcow2 file offset to a virtual disk offset. The mapping is contiguous to the end of the cluster. From {@link #paddingStart} on, the result is beyond the end of the disk.
+   * Converts a qcow2 file offset to a virtual disk offset. The mapping is contiguous to the end of
+   * the cluster. From {@link #paddingStart} on, the result is beyond the end of the disk.
    *
    * @throws IndexOutOfBoundsException if the offset is in the metadata or outside the file
    */

@@ -1,6 +1,6 @@
 /**
- * Computes the layout of exported files. Reads and writes nothing. Image files from other programs are parsed in {@code
- * client.format}.
+ * Computes the layout of exported files. Reads and writes nothing. Image files from other programs
+ * are parsed in {@code client.format}.
  */
 @NullMarked
 package io.sealift.client.layout;

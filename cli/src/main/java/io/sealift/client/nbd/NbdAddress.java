@@ -18,7 +18,10 @@ public record NbdAddress(String export, Path socket) {
     return text.matches("(?is)nbds?(\\+\\w+)?://.*");
   }
 
-  /** Whether the text is an {@code nbd+unix} URL in the supported form. Such a URL has no credentials, so it is safe to print. */
+  /**
+   * Whether the text is an {@code nbd+unix} URL in the supported form. Such a URL has no
+   * credentials, so it is safe to print.
+   */
   public static boolean isSupportedUrl(String text) {
     return FORM.matcher(text).matches();
   }

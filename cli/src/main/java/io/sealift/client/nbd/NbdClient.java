@@ -19,7 +19,7 @@ public final class NbdClient {
   private static final int EXTENT_BYTES = 8;
   private static final String MALFORMED = "the server sent a malformed reply";
 
-  private final NbdWire wire;
+  private final NbdMessageChannel wire;
   private OptionalInt allocationId = OptionalInt.empty();
   private boolean structured;
   private long sizeBytes = -1;
@@ -41,7 +41,7 @@ public final class NbdClient {
   }
 
   private NbdClient(ByteChannel channel) {
-    this.wire = new NbdWire(channel);
+    this.wire = new NbdMessageChannel(channel);
   }
 
   /**
@@ -70,32 +70,38 @@ public final class NbdClient {
 
   private void negotiate(String export) throws IOException {
     ByteBuffer greeting = wire.receive(18);
-    NbdWire.require(
+    NbdMessageChannel.require(
         greeting.getLong() == NbdProtocol.MAGIC
             && greeting.getLong() == NbdProtocol.OPTION_MAGIC
             && (greeting.getShort() & NbdProtocol.FLAG_FIXED_NEWSTYLE) != 0,
         "the server does not speak the \"fixed newstyle\" form of NBD");
     wire.send(ByteBuffer.allocate(Integer.BYTES).putInt(NbdProtocol.FLAG_FIXED_NEWSTYLE));
     structured = ask(NbdProtocol.OPT_STRUCTURED_REPLY, new byte[0]);
-    byte[] query = NbdWire.counted(NbdProtocol.ALLOCATION, 0).array();
+    byte[] query = NbdMessageChannel.counted(NbdProtocol.ALLOCATION, 0).array();
     byte[] contexts =
-        NbdWire.counted(export, Integer.BYTES + query.length).putInt(1).put(query).array();
+        NbdMessageChannel.counted(export, Integer.BYTES + query.length)
+            .putInt(1)
+            .put(query)
+            .array();
     if (!structured || !ask(NbdProtocol.OPT_SET_META_CONTEXT, contexts)) {
       allocationId = OptionalInt.empty();
     }
-    if (!ask(NbdProtocol.OPT_GO, NbdWire.counted(export, Short.BYTES).array())) {
+    if (!ask(NbdProtocol.OPT_GO, NbdMessageChannel.counted(export, Short.BYTES).array())) {
       throw new IOException("the server refuses this export" + refusal);
     }
-    NbdWire.require(sizeBytes >= 0, MALFORMED);
+    NbdMessageChannel.require(sizeBytes >= 0, MALFORMED);
   }
 
-  /** Sends an NBD handshake option, processes the replies, and returns whether the server accepted the option. */
+  /**
+   * Sends an NBD handshake option, processes the replies, and returns whether the server accepted
+   * the option.
+   */
   private boolean ask(int option, byte[] data) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(16 + data.length).putLong(NbdProtocol.OPTION_MAGIC);
     wire.send(request.putInt(option).putInt(data.length).put(data));
     while (true) {
       ByteBuffer header = wire.receive(20);
-      NbdWire.require(
+      NbdMessageChannel.require(
           header.getLong() == NbdProtocol.OPTION_REPLY_MAGIC && header.getInt() == option,
           MALFORMED);
       int type = header.getInt();
@@ -107,7 +113,7 @@ public final class NbdClient {
         return false;
       } else if (type == NbdProtocol.REP_META_CONTEXT) {
         allocationId = OptionalInt.of(reply.getInt());
-        NbdWire.require(
+        NbdMessageChannel.require(
             reply.equals(StandardCharsets.UTF_8.encode(NbdProtocol.ALLOCATION)), MALFORMED);
       } else if (type == NbdProtocol.REP_INFO && reply.getShort() == NbdProtocol.INFO_EXPORT) {
         sizeBytes = reply.getLong();
@@ -118,7 +124,7 @@ public final class NbdClient {
 
   private static String reasonIn(ByteBuffer text) {
     return text.hasRemaining()
-        ? ": " + NbdWire.printable(StandardCharsets.UTF_8.decode(text).toString())
+        ? ": " + NbdMessageChannel.printable(StandardCharsets.UTF_8.decode(text).toString())
         : "";
   }
 
@@ -139,7 +145,7 @@ public final class NbdClient {
         position,
         Math.min(MAX_STATUS_BYTES, sizeBytes - position),
         (type, bytes) -> {
-          NbdWire.require(
+          NbdMessageChannel.require(
               type == NbdProtocol.REPLY_TYPE_BLOCK_STATUS
                   && mappedEnd == position
                   && bytes % EXTENT_BYTES == Integer.BYTES
@@ -154,7 +160,7 @@ public final class NbdClient {
             mappedEnd += length;
           }
         });
-    NbdWire.require(mappedEnd > position, MALFORMED);
+    NbdMessageChannel.require(mappedEnd > position, MALFORMED);
     return mappedEnd;
   }
 
@@ -173,14 +179,15 @@ public final class NbdClient {
         (type, bytes) -> {
           boolean hole =
               type == NbdProtocol.REPLY_TYPE_OFFSET_HOLE && bytes == Long.BYTES + Integer.BYTES;
-          NbdWire.require(
+          NbdMessageChannel.require(
               hole || (type == NbdProtocol.REPLY_TYPE_OFFSET_DATA && bytes > Long.BYTES),
               MALFORMED);
           long offset = wire.receive(Long.BYTES).getLong() - position;
           int count = hole ? wire.receive(Integer.BYTES).getInt() : bytes - Long.BYTES;
-          NbdWire.require(count > 0 && offset >= 0 && offset <= length - count, MALFORMED);
+          NbdMessageChannel.require(
+              count > 0 && offset >= 0 && offset <= length - count, MALFORMED);
           int start = (int) offset;
-          NbdWire.require(covered.get(start, start + count).isEmpty(), MALFORMED);
+          NbdMessageChannel.require(covered.get(start, start + count).isEmpty(), MALFORMED);
           covered.set(start, start + count);
           if (hole) {
             Arrays.fill(into, start, start + count, (byte) 0);
@@ -189,13 +196,16 @@ public final class NbdClient {
           }
         });
     if (structured) {
-      NbdWire.require(covered.nextClearBit(0) == length, MALFORMED);
+      NbdMessageChannel.require(covered.nextClearBit(0) == length, MALFORMED);
     } else {
       wire.fill(ByteBuffer.wrap(into, 0, length));
     }
   }
 
-  /** Sends a request, and receives its reply. For an NBD simple reply, it reads only the header, and the caller reads the data. */
+  /**
+   * Sends a request, and receives its reply. For an NBD simple reply, it reads only the header, and
+   * the caller reads the data.
+   */
   private void exchange(short command, long position, long length, ChunkHandler chunks)
       throws IOException {
     new NbdRequest((short) 0, command, ++cookie, position, length).send(wire);
@@ -203,21 +213,22 @@ public final class NbdClient {
     while (!done) {
       ByteBuffer header = wire.receive(16);
       int magic = header.getInt();
-      NbdWire.require(header.getLong(Long.BYTES) == cookie, MALFORMED);
+      NbdMessageChannel.require(header.getLong(Long.BYTES) == cookie, MALFORMED);
       if (magic == NbdProtocol.SIMPLE_REPLY_MAGIC) {
         int error = header.getInt();
         if (error != 0) {
           throw failure(error, position, "");
         }
-        NbdWire.require(!structured, MALFORMED);
+        NbdMessageChannel.require(!structured, MALFORMED);
         return;
       }
-      NbdWire.require(structured && magic == NbdProtocol.STRUCTURED_REPLY_MAGIC, MALFORMED);
+      NbdMessageChannel.require(
+          structured && magic == NbdProtocol.STRUCTURED_REPLY_MAGIC, MALFORMED);
       done = (header.getShort() & NbdProtocol.REPLY_FLAG_DONE) != 0;
       short type = header.getShort();
       int bytes = wire.receive(Integer.BYTES).getInt();
       if (type < 0) {
-        NbdWire.require(bytes >= Integer.BYTES + Short.BYTES, MALFORMED);
+        NbdMessageChannel.require(bytes >= Integer.BYTES + Short.BYTES, MALFORMED);
         ByteBuffer payload = wire.receiveOption(bytes);
         int error = payload.getInt();
         int textBytes = Math.min(Short.toUnsignedInt(payload.getShort()), payload.remaining());

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One client of the server. One thread receives its requests, and workers answer them in any order.
- * Each worker needs a buffer. If other clients hold all buffers of the shared pool, a single worker continues with
- * a small buffer of this connection. So no client waits for another one. Any thread may close it.
+ * Each worker needs a buffer. If other clients hold all buffers of the shared pool, a single worker
+ * continues with a small buffer of this connection. So no client waits for another one. Any thread
+ * may close it.
  */
 final class NbdConnection {
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdConnection.class);
@@ -28,7 +29,7 @@ final class NbdConnection {
   private static final int MAX_WAITING_REQUESTS = 128;
   private static final int OWN_BUFFER_BYTES = 16 << 10;
 
-  private final NbdWire wire;
+  private final NbdMessageChannel wire;
   private final ReplyBufferPool buffers;
   private final Executor executor;
   private final Deque<NbdRequest> waiting = new ArrayDeque<>();
@@ -39,7 +40,7 @@ final class NbdConnection {
   private volatile NbdHandshake.@Nullable NegotiatedSession agreement;
 
   NbdConnection(ByteChannel channel, ReplyBufferPool buffers, Executor executor) {
-    this.wire = new NbdWire(channel);
+    this.wire = new NbdMessageChannel(channel);
     this.buffers = buffers;
     this.executor = executor;
   }
@@ -103,7 +104,7 @@ final class NbdConnection {
     try {
       enter();
       for (NbdRequest request = nextOrRetire(); request != null; request = nextOrRetire()) {
-        new NbdReply(wire, Objects.requireNonNull(agreement), request, buffer).send();
+        new NbdReplyWriter(wire, Objects.requireNonNull(agreement), request, buffer).send();
       }
       retired = true;
     } catch (IOException e) {

@@ -19,7 +19,7 @@ final class NbdHandshake implements AutoCloseable {
   private static final int PREFERRED_READ_BYTES = 4096;
   private static final int OLD_PADDING_BYTES = 124;
 
-  private final NbdWire wire;
+  private final NbdMessageChannel wire;
   private final NbdExports exports;
   private boolean padded;
   private boolean structured;
@@ -34,7 +34,7 @@ final class NbdHandshake implements AutoCloseable {
    */
   record NegotiatedSession(NbdExports.Export export, boolean structured, boolean allocation) {}
 
-  NbdHandshake(NbdWire wire, NbdExports exports) {
+  NbdHandshake(NbdMessageChannel wire, NbdExports exports) {
     this.wire = wire;
     this.exports = exports;
   }
@@ -47,18 +47,18 @@ final class NbdHandshake implements AutoCloseable {
             .putLong(NbdProtocol.OPTION_MAGIC)
             .putShort(SERVER_FLAGS));
     int flags = wire.receive(Integer.BYTES).getInt();
-    NbdWire.require((flags & ~SERVER_FLAGS) == 0, "unknown flags of a client");
+    NbdMessageChannel.require((flags & ~SERVER_FLAGS) == 0, "unknown flags of a client");
     padded = (flags & NbdProtocol.FLAG_NO_ZEROES) == 0;
     while (agreement.isEmpty() && option != NbdProtocol.OPT_ABORT) {
       ByteBuffer header = wire.receive(16);
-      NbdWire.require(header.getLong() == NbdProtocol.OPTION_MAGIC, "not an option");
+      NbdMessageChannel.require(header.getLong() == NbdProtocol.OPTION_MAGIC, "not an option");
       option = header.getInt();
       try {
         answer(wire.receiveOption(header.getInt()));
       } catch (BufferUnderflowException e) {
         refuse(NbdProtocol.REP_ERR_INVALID, "the option has a wrong length");
       } catch (FailureException e) {
-        NbdWire.require(
+        NbdMessageChannel.require(
             option != NbdProtocol.OPT_EXPORT_NAME, "this option has no reply for errors");
         refuse(
             e.code() == FailureCode.TICKET_REFUSED
@@ -85,7 +85,7 @@ final class NbdHandshake implements AutoCloseable {
       case NbdProtocol.OPT_LIST -> {
         requireRest(data, 0);
         for (String name : exports.names()) {
-          reply(NbdProtocol.REP_SERVER, NbdWire.counted(name, 0).array());
+          reply(NbdProtocol.REP_SERVER, NbdMessageChannel.counted(name, 0).array());
         }
         acknowledge();
       }
@@ -152,7 +152,7 @@ final class NbdHandshake implements AutoCloseable {
       // Overwrite the string's length prefix with the context id, as this reply requires.
       reply(
           NbdProtocol.REP_META_CONTEXT,
-          NbdWire.counted(NbdProtocol.ALLOCATION, 0)
+          NbdMessageChannel.counted(NbdProtocol.ALLOCATION, 0)
               .putInt(0, listing ? 0 : ALLOCATION_ID)
               .array());
     }
@@ -190,7 +190,7 @@ final class NbdHandshake implements AutoCloseable {
   }
 
   private void refuse(int type, @Nullable String message) throws IOException {
-    reply(type, NbdWire.printable(message).getBytes(StandardCharsets.UTF_8));
+    reply(type, NbdMessageChannel.printable(message).getBytes(StandardCharsets.UTF_8));
   }
 
   private void reply(int type, byte[] data) throws IOException {

@@ -64,7 +64,10 @@ final class NbdProtocol {
   static final int REQUEST_BYTES = 28;
   static final int MAX_PAYLOAD_BYTES = 32 << 20;
 
-  /** The largest handshake option or option reply that Sealift accepts. It leaves room for NBD's longest export name, 4 KiB. */
+  /**
+   * The largest handshake option or option reply that Sealift accepts. It leaves room for NBD's
+   * longest export name, 4 KiB.
+   */
   static final int MAX_OPTION_BYTES = 8 << 10;
 
   private NbdProtocol() {}

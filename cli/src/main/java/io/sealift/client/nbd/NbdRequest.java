@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
  */
 record NbdRequest(short flags, short type, long cookie, long position, long length) {
   /** Receives a request. Drops the data of a write. */
-  static NbdRequest receive(NbdWire wire) throws IOException {
+  static NbdRequest receive(NbdMessageChannel wire) throws IOException {
     ByteBuffer bytes = wire.receive(NbdProtocol.REQUEST_BYTES);
-    NbdWire.require(bytes.getInt() == NbdProtocol.REQUEST_MAGIC, "not a request");
+    NbdMessageChannel.require(bytes.getInt() == NbdProtocol.REQUEST_MAGIC, "not a request");
     NbdRequest request =
         new NbdRequest(
             bytes.getShort(),
@@ -22,7 +22,8 @@ record NbdRequest(short flags, short type, long cookie, long position, long leng
             bytes.getLong(),
             Integer.toUnsignedLong(bytes.getInt()));
     if (request.type == NbdProtocol.CMD_WRITE) {
-      NbdWire.require(request.length <= NbdProtocol.MAX_PAYLOAD_BYTES, "a write is too long");
+      NbdMessageChannel.require(
+          request.length <= NbdProtocol.MAX_PAYLOAD_BYTES, "a write is too long");
       for (long left = request.length; left > 0; left -= NbdProtocol.MAX_OPTION_BYTES) {
         wire.receive((int) Math.min(left, NbdProtocol.MAX_OPTION_BYTES));
       }
@@ -30,7 +31,7 @@ record NbdRequest(short flags, short type, long cookie, long position, long leng
     return request;
   }
 
-  void send(NbdWire wire) throws IOException {
+  void send(NbdMessageChannel wire) throws IOException {
     ByteBuffer bytes =
         ByteBuffer.allocate(NbdProtocol.REQUEST_BYTES).putInt(NbdProtocol.REQUEST_MAGIC);
     wire.send(

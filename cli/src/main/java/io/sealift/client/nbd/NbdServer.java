@@ -62,7 +62,8 @@ public final class NbdServer implements AutoCloseable {
   /**
    * Listens in the background. Replaces the socket of a server that was killed.
    *
-   * @param group the Unix group that may connect (mode 0660); if empty, only the owner may (mode 0600)
+   * @param group the Unix group that may connect (mode 0660); if empty, only the owner may (mode
+   *     0600)
    * @throws IOException with one line for users, for example if the path is in use or too long
    */
   public static NbdServer start(Path socket, Optional<String> group, NbdExports exports)
@@ -130,7 +131,8 @@ public final class NbdServer implements AutoCloseable {
   }
 
   /**
-   * Deletes the socket and closes all connections. Close the server before its exports: QEMU retries a read after a disconnect, but passes a read error to its guest.
+   * Deletes the socket and closes all connections. Close the server before its exports: QEMU
+   * retries a read after a disconnect, but passes a read error to its guest.
    */
   @Override
   public synchronized void close() {

@@ -10,7 +10,10 @@ final class ReplyBufferPool {
   private static final int COUNT = 96;
   private static final int DATA_BYTES = 128 << 10;
 
-  /** The number of buffers reserved for connections with no request in progress, so that a few busy connections cannot exhaust the pool. */
+  /**
+   * The number of buffers reserved for connections with no request in progress, so that a few busy
+   * connections cannot exhaust the pool.
+   */
   private static final int RESERVED = 48;
 
   private final Deque<Buffer> free = new ArrayDeque<>();

@@ -22,7 +22,10 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** The file of a listening Unix socket. Its permissions decide who may connect. Immutable. */
 final class SocketFile {
-  /** The longest socket path. The JDK allows 106 bytes, but the socket is first bound at a temporary path that is up to 6 bytes longer. */
+  /**
+   * The longest socket path. The JDK allows 106 bytes, but the socket is first bound at a temporary
+   * path that is up to 6 bytes longer.
+   */
   private static final int MAX_PATH_BYTES = 100;
 
   private static final int BACKLOG = 512;
@@ -37,7 +40,10 @@ final class SocketFile {
     this.identity = identityOf(path);
   }
 
-  /** Binds the listener to the socket path, replacing a stale socket. Only the owner and {@code group}, if given, may connect. */
+  /**
+   * Binds the listener to the socket path, replacing a stale socket. Only the owner and {@code
+   * group}, if given, may connect.
+   */
   static SocketFile bind(ServerSocketChannel listener, Path socket, Optional<String> group)
       throws IOException {
     Path path = socket.toAbsolutePath();
@@ -76,7 +82,8 @@ final class SocketFile {
       if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
         deleteStale(path);
       }
-      // Publish the socket by hard link: unlike a rename, this fails if another server has taken the path.
+      // Publish the socket by hard link: unlike a rename, this fails if another server has taken
+      // the path.
       Files.createLink(path, hidden);
     } finally {
       Files.deleteIfExists(hidden);

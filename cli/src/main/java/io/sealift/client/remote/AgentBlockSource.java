@@ -5,8 +5,8 @@ import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.client.transfer.AgentBusyException;
 import io.sealift.client.transfer.AgentClient;
+import io.sealift.client.transfer.BlockReadSession;
 import io.sealift.client.transfer.CorruptDataException;
-import io.sealift.client.transfer.ReadSession;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.model.FailureCode;
@@ -24,7 +24,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the blocks of one disk from the agent that currently serves its image. Fails over to another agent or snapshot when needed. Safe for use by many threads.
+ * Fetches the blocks of one disk from the agent that currently serves its image. Fails over to
+ * another agent or snapshot when needed. Safe for use by many threads.
  */
 final class AgentBlockSource implements BlockSource, AutoCloseable {
   /**
@@ -40,7 +41,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
   private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private record AgentSession(
-      AgentClient agent, TransferOffer.OfferedDisk disk, ReadSession session) {}
+      AgentClient agent, TransferOffer.OfferedDisk disk, BlockReadSession session) {}
 
   private final ImageReadLease image;
   private final int number;
@@ -58,7 +59,10 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
     this.cache = cache;
   }
 
-  /** Returns the digest that each block is checked against. Waits during an outage, and throws if access is refused. */
+  /**
+   * Returns the digest that each block is checked against. Waits during an outage, and throws if
+   * access is refused.
+   */
   DiskDigest digest() throws FailureException, InterruptedException {
     for (int tries = 1; ; tries++) {
       awaitPermission();
@@ -70,7 +74,10 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
     }
   }
 
-  /** Returns the random-access disk. {@link #digest} must have been called first, because it loads the disk's segment list. */
+  /**
+   * Returns the random-access disk. {@link #digest} must have been called first, because it loads
+   * the disk's segment list.
+   */
   synchronized RemoteDisk disk() {
     if (disk.isEmpty()) {
       DiskHashes list = hashes.orElseThrow();
@@ -184,7 +191,8 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
   @Override
   public void recover(IOException problem, int tries)
       throws FailureException, InterruptedException {
-    // Request read permission again: access may have been revoked, or a repair may have replaced the snapshot.
+    // Request read permission again: access may have been revoked, or a repair may have replaced
+    // the snapshot.
     image.invalidate();
     awaitPermission();
     if (problem instanceof TransferRefusedException && tries > 1) {

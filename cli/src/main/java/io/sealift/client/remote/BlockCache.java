@@ -37,7 +37,10 @@ final class BlockCache {
       this.key = key;
     }
 
-    /** Returns a future that completes when this block's fetch ends, with the error if the fetch failed. */
+    /**
+     * Returns a future that completes when this block's fetch ends, with the error if the fetch
+     * failed.
+     */
     CompletableFuture<Optional<IOException>> ended() {
       return ended;
     }
@@ -123,7 +126,10 @@ final class BlockCache {
     return free.length == size ? free : new byte[size];
   }
 
-  /** Removes the placeholder of a block that could not be fetched, and wakes the threads that wait for it. */
+  /**
+   * Removes the placeholder of a block that could not be fetched, and wakes the threads that wait
+   * for it.
+   */
   synchronized void giveUp(Entry entry, Optional<IOException> problem) {
     var unused = remove(entry);
     entry.ended.complete(problem);

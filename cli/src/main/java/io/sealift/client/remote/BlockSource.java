@@ -2,7 +2,7 @@ package io.sealift.client.remote;
 
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.SegmentWriter;
-import io.sealift.blocks.transfer.ReadRequest;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.model.FailureException;
 import java.io.IOException;
 
@@ -14,7 +14,7 @@ interface BlockSource {
    */
   void awaitPermission() throws FailureException, InterruptedException;
 
-  /** Tries once to get up to {@link ReadRequest#MAX_BYTES} of blocks, in ascending order. */
+  /** Tries once to get up to {@link BlockReadRequest#MAX_BYTES} of blocks, in ascending order. */
   void fetch(BlockSet blocks, SegmentWriter writer) throws IOException, InterruptedException;
 
   /**

@@ -4,7 +4,7 @@ import io.sealift.client.ImageNames;
 import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteRequestRouter;
-import io.sealift.client.transfer.DownloadOffers;
+import io.sealift.client.transfer.DownloadSourceSelector;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.api.ImageJson;
@@ -35,7 +35,7 @@ final class ImageReadLease {
 
   private final String name;
   private final UserMessages notes;
-  private final DownloadOffers offers;
+  private final DownloadSourceSelector offers;
   private final AtomicReference<String> lastWarning = new AtomicReference<>("");
   private final AtomicBoolean waitsForAgent = new AtomicBoolean();
   private volatile long validUntilNanos = System.nanoTime();
@@ -50,21 +50,25 @@ final class ImageReadLease {
   ImageReadLease(SiteRequestRouter sites, ImageJson image, UserMessages notes) {
     this.name = ImageNames.version(image);
     this.notes = notes;
-    this.offers = new DownloadOffers(sites, image, () -> askOffice(sites, image), this::warn);
+    this.offers =
+        new DownloadSourceSelector(sites, image, () -> askOffice(sites, image), this::warn);
   }
 
   static DownloadJson askOffice(SiteRequestRouter sites, ImageJson image)
       throws IOException, InterruptedException {
     return sites
         .client()
-        .callWithin(RemoteImages.OFFICE_LIMIT, TransferApi.READ_IMAGE.of(image.imageId()));
+        .callWithin(RemoteImagePool.OFFICE_LIMIT, TransferApi.READ_IMAGE.of(image.imageId()));
   }
 
-  DownloadOffers offers() {
+  DownloadSourceSelector offers() {
     return offers;
   }
 
-  /** Returns the agent's address and the tickets for reading the image, renewing them if the lease has expired. Waits indefinitely during an outage, and throws if access is refused. */
+  /**
+   * Returns the agent's address and the tickets for reading the image, renewing them if the lease
+   * has expired. Waits indefinitely during an outage, and throws if access is refused.
+   */
   DownloadJson await() throws FailureException, InterruptedException {
     asking.lockInterruptibly();
     try {
@@ -107,7 +111,8 @@ final class ImageReadLease {
   }
 
   /**
-   * Expires the lease after an agent has failed or refused a read, so that the next read requests permission again.
+   * Expires the lease after an agent has failed or refused a read, so that the next read requests
+   * permission again.
    */
   void invalidate() {
     validUntilNanos = System.nanoTime();

@@ -2,7 +2,7 @@ package io.sealift.client.remote;
 
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.blocks.transfer.ReadRequest;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -39,7 +39,10 @@ public final class RemoteDisk implements FileDisk.SparseFile {
   /** The maximum number of read-ahead requests for a sequential reader. */
   private static final int REQUESTS_AHEAD = 3;
 
-  /** The latency below which the agent counts as nearby. Random reads then fetch single blocks, because batching costs more than it saves. */
+  /**
+   * The latency below which the agent counts as nearby. Random reads then fetch single blocks,
+   * because batching costs more than it saves.
+   */
   private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final SnapshotGeometry geometry;
@@ -63,7 +66,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
   RemoteDisk(SnapshotGeometry geometry, List<BlockSet> map, BlockSource source, BlockCache cache) {
     this.geometry = geometry;
     this.blockBytes = geometry.blockSizeBytes();
-    this.blocksInRequest = Math.max(1, ReadRequest.MAX_BYTES / blockBytes);
+    this.blocksInRequest = Math.max(1, BlockReadRequest.MAX_BYTES / blockBytes);
     this.source = source;
     this.cache = cache;
     for (BlockSet blocks : map) {
@@ -173,7 +176,10 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     }
   }
 
-  /** Detects sequential reading: counts the consecutive data blocks before {@code block} that were recently read, up to {@code most}. */
+  /**
+   * Detects sequential reading: counts the consecutive data blocks before {@code block} that were
+   * recently read, up to {@code most}.
+   */
   private int readBefore(int block, int most) {
     int count = 0;
     for (int before = data.previousSetBit(block - 1);
@@ -184,7 +190,10 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     return count;
   }
 
-  /** Starts one request for the uncached blocks among {@code count} blocks from {@code first}, within one segment. Returns the first block's cache entry. */
+  /**
+   * Starts one request for the uncached blocks among {@code count} blocks from {@code first},
+   * within one segment. Returns the first block's cache entry.
+   */
   private BlockCache.Entry request(int first, int count, int aheadBytes) {
     int segment = (int) ((long) first * blockBytes / geometry.segmentSizeBytes());
     int start = (int) geometry.firstBlock(segment);

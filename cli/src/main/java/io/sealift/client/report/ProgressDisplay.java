@@ -22,7 +22,10 @@ public interface ProgressDisplay extends AutoCloseable {
    */
   void report(String work, String state, long bytesDone, long bytesTotal);
 
-  /** Removes a task's progress line from the terminal until its next report. Has no effect on output to a log. */
+  /**
+   * Removes a task's progress line from the terminal until its next report. Has no effect on output
+   * to a log.
+   */
   default void remove(String work) {}
 
   /** Runs {@code printing}, which prints other messages, without garbling the progress display. */

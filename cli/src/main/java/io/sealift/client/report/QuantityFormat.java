@@ -25,7 +25,10 @@ public final class QuantityFormat {
     return bytes(bytes) + "/s";
   }
 
-  /** Formats a transferred amount with its rate, such as {@code 1.5 GiB at 350.0 MiB/s}, or {@code 0 B}. */
+  /**
+   * Formats a transferred amount with its rate, such as {@code 1.5 GiB at 350.0 MiB/s}, or {@code 0
+   * B}.
+   */
   public static String moved(long bytes, Duration elapsed) {
     return bytes == 0 ? bytes(0) : bytes(bytes) + " at " + rate(bytes, elapsed);
   }
@@ -47,7 +50,10 @@ public final class QuantityFormat {
     return inUnit(seconds, unit) + (next == 0 ? "" : " " + inUnit(rest, unit + 1));
   }
 
-  /** Formats a time relative to now, such as {@code 3 min ago}, or {@code in 29 d} for a time in the future. */
+  /**
+   * Formats a time relative to now, such as {@code 3 min ago}, or {@code in 29 d} for a time in the
+   * future.
+   */
   public static String age(Instant time, Instant now) {
     long seconds = Duration.between(time, now).toSeconds();
     String length = inUnit(Math.abs(seconds), unit(Math.abs(seconds)));

@@ -3,7 +3,10 @@ package io.sealift.client.site;
 import io.sealift.model.RegionId;
 import java.io.IOException;
 
-/** Thrown if an agent returns image metadata without a valid coordinator signature for the agent's region. */
+/**
+ * Thrown if an agent returns image metadata without a valid coordinator signature for the agent's
+ * region.
+ */
 final class ForgedImageException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -3,7 +3,7 @@ package io.sealift.client.site;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.site.SavedSites.SavedSite;
+import io.sealift.client.site.KnownSitesCache.SavedSite;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.ReadableTime;
@@ -97,12 +97,12 @@ public final class SiteClient {
    * @throws RestFailure if the site refuses the access key
    */
   public String check() throws IOException, InterruptedException {
-    var unused = images(SiteCatalog.choiceFor("none"));
+    var unused = images(SiteImageCatalog.choiceFor("none"));
     return region();
   }
 
   /** Returns the images that the access key may see, or only those with this name. */
-  public SiteCatalog list(Optional<String> name) throws IOException, InterruptedException {
+  public SiteImageCatalog list(Optional<String> name) throws IOException, InterruptedException {
     return catalog(images(new ImageSelector(name, Optional.empty())));
   }
 
@@ -112,20 +112,21 @@ public final class SiteClient {
    * @throws RestFailure with status 404 unless exactly one image matches
    */
   public ImageFound show(String text) throws IOException, InterruptedException {
-    return SiteCatalog.found(text, find(text));
+    return SiteImageCatalog.found(text, find(text));
   }
 
   /**
    * Finds an image by name or id, and throws unless it can be read.
    *
-   * @throws RestFailure with status 404 unless exactly one image matches, or with the reason why the image cannot be read
+   * @throws RestFailure with status 404 unless exactly one image matches, or with the reason why
+   *     the image cannot be read
    */
   public ImageFound readable(String text) throws IOException, InterruptedException {
-    return SiteCatalog.found(text, granted(find(text)));
+    return SiteImageCatalog.found(text, granted(find(text)));
   }
 
   private SiteImage find(String text) throws IOException, InterruptedException {
-    return catalog(images(SiteCatalog.choiceFor(text))).find(text);
+    return catalog(images(SiteImageCatalog.choiceFor(text))).find(text);
   }
 
   /** Describes the image with this id, or the copy that has replaced it. */
@@ -137,7 +138,8 @@ public final class SiteClient {
    * Returns the agent's address and the tickets for downloading an image. Sizes and digests come
    * from the coordinator's signed description.
    *
-   * @throws RestFailure with status 404 for an unknown image, or with the reason why the image cannot be read
+   * @throws RestFailure with status 404 for an unknown image, or with the reason why the image
+   *     cannot be read
    */
   public DownloadJson offer(ImageId id) throws IOException, InterruptedException {
     Reply<SiteImages> reply = images(new ImageSelector(Optional.empty(), Optional.of(id)));
@@ -174,8 +176,8 @@ public final class SiteClient {
     return reply;
   }
 
-  private SiteCatalog catalog(Reply<SiteImages> reply) throws IOException {
-    return SiteCatalog.verify(saved, account, reply.answer().images());
+  private SiteImageCatalog catalog(Reply<SiteImages> reply) throws IOException {
+    return SiteImageCatalog.verify(saved, account, reply.answer().images());
   }
 
   <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
@@ -191,7 +193,8 @@ public final class SiteClient {
         return new Reply<>(last.get(), last.get().call(route, request));
       }
     } catch (IOException e) {
-      // Authenticate again below: this host's challenge response may have expired, or the agent may have restarted.
+      // Authenticate again below: this host's challenge response may have expired, or the agent may
+      // have restarted.
       connection = Optional.empty();
     }
     IOException problem =

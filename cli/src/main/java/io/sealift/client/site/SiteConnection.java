@@ -6,7 +6,7 @@ import io.sealift.client.UpgradeNeededException;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.Proxies;
@@ -16,9 +16,9 @@ import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.Greeting;
-import io.sealift.protocol.view.HostProof;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
@@ -30,10 +30,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A session with an authenticated agent. It holds this host's response to the agent's challenge, which authorizes each request. The response expires after 30
- * minutes, or when the agent restarts. Thread-safe.
+ * A session with an authenticated agent. It holds this host's response to the agent's challenge,
+ * which authorizes each request. The response expires after 30 minutes, or when the agent restarts.
+ * Thread-safe.
  */
-record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting, HostProof proof) {
+record SiteConnection(
+    SiteAgentJson agent, HttpTarget server, Greeting greeting, HostAccessKeyProof proof) {
   /** The TCP connect timeout. The agent is at the same site, so this allows for one lost packet. */
   private static final Duration REACH = Duration.ofMillis(1500);
 
@@ -51,22 +53,24 @@ record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting,
       throws IOException, InterruptedException {
     List<DialRoute> left =
         new ArrayList<>(
-            new AgentPorts(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
+            new AgentDialers(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
     List<IOException> problems = new ArrayList<>();
     while (true) {
-      // Try the agent's addresses until the peer proves its identity, because in this network an address may belong to a different machine.
+      // Try the agent's addresses until the peer proves its identity, because in this network an
+      // address may belong to a different machine.
       Dialer rest = new Dialer(left);
       var anybody =
           new HttpTarget(rest, LeafCertificateTrust.context(any -> {}).getSocketFactory());
       HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
       try {
         Greeting greeting = greeting(call, region, agent);
-        // Reuse the connection on which the agent has just proved its identity, to save a TLS handshake.
+        // Reuse the connection on which the agent has just proved its identity, to save a TLS
+        // handshake.
         HttpTarget server =
             anybody.pinnedTo(
                 LeafCertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
-        HostProof proof = HostProof.of(key, region, greeting.challenge());
-        if (HostProof.parse(proof.text()).isEmpty()) {
+        HostAccessKeyProof proof = HostAccessKeyProof.of(key, region, greeting.challenge());
+        if (HostAccessKeyProof.parse(proof.text()).isEmpty()) {
           throw new IOException("its greeting is malformed");
         }
         return new SiteConnection(agent, server, greeting, proof);
@@ -125,7 +129,8 @@ record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting,
       } catch (NewerReleaseException e) {
         throw UpgradeNeededException.toRead("its answer", e);
       } catch (IOException e) {
-        // Use a generic message, because the decoder's message may quote untrusted text from the agent.
+        // Use a generic message, because the decoder's message may quote untrusted text from the
+        // agent.
         throw new IOException("its answer is malformed", e);
       }
     }

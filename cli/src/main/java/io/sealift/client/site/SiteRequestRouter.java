@@ -4,8 +4,8 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.site.SavedSites.CachedSites;
-import io.sealift.client.site.SavedSites.SavedSite;
+import io.sealift.client.site.KnownSitesCache.CachedSites;
+import io.sealift.client.site.KnownSitesCache.SavedSite;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.ApiRoute;
@@ -42,7 +42,7 @@ public final class SiteRequestRouter {
   private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final ApiClient client;
-  private final SavedSites saved;
+  private final KnownSitesCache saved;
   private final UserMessages notes;
   private final Map<SavedSite, SiteClient> sites = new ConcurrentHashMap<>();
   private final AtomicBoolean hasAnswered = new AtomicBoolean();
@@ -71,7 +71,7 @@ public final class SiteRequestRouter {
    */
   public SiteRequestRouter(ApiClient client, Map<String, String> environment, UserMessages notes) {
     this.client = client;
-    this.saved = new SavedSites(client, environment);
+    this.saved = new KnownSitesCache(client, environment);
     this.notes = notes;
   }
 
@@ -80,7 +80,8 @@ public final class SiteRequestRouter {
   }
 
   /**
-   * Returns the cached details of the caller's access key. Only the first use of a cluster on this host needs a coordinator.
+   * Returns the cached details of the caller's access key. Only the first use of a cluster on this
+   * host needs a coordinator.
    *
    * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable
    */
@@ -164,7 +165,8 @@ public final class SiteRequestRouter {
   }
 
   /**
-   * Sends a request to the head office. Falls back to a site only if no coordinator answers, or if a restore has suspended the access key.
+   * Sends a request to the head office. Falls back to a site only if no coordinator answers, or if
+   * a restore has suspended the access key.
    *
    * @param region the fallback site; by default the local site, or the only reachable one
    * @throws RestFailure if the request is refused; with {@code SUSPENDED} only if no site grants it

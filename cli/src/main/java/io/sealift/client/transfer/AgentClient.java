@@ -3,7 +3,7 @@ package io.sealift.client.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.blocks.disk.DiskHashes;
-import io.sealift.blocks.transfer.ReadRequest;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.blocks.transfer.RefusedByPeerException;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentSender;
@@ -14,7 +14,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.PathFaultDetector;
@@ -27,7 +27,7 @@ import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.SegmentTransfer;
+import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.cipher.TransferCipher;
@@ -70,11 +70,14 @@ public final class AgentClient {
   private final SecureRandom random = new SecureRandom();
 
   private final HttpTarget server;
-  private final AgentPorts ports;
+  private final AgentDialers ports;
   private final Endpoint endpoint;
   private final Duration stallLimit;
 
-  /** A transfer that was registered with the agent over TLS: its id, and the data port to connect to. */
+  /**
+   * A transfer that was registered with the agent over TLS: its id, and the data port to connect
+   * to.
+   */
   record AnnouncedTransfer(Dialer port, String transferId) {
     Endpoint endpoint() {
       return port.endpoint();
@@ -149,13 +152,16 @@ public final class AgentClient {
     transfer(disk, path("downloads", disk, Integer.toString(segment)), transfer, receiver);
   }
 
-  /** Registers one segment's transfer with the agent under a new key, and runs {@code work} on the encrypted channel. */
+  /**
+   * Registers one segment's transfer with the agent under a new key, and runs {@code work} on the
+   * encrypted channel.
+   */
   private void transfer(
       TransferOffer.OfferedDisk disk, String path, TransferMode transfer, ChannelAction work)
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     AnnouncedTransfer ready = announce(disk, path, transfer, key);
-    try (BlockPortStream wire = BlockPortStream.open(ready, path, timeouts());
+    try (AgentDataStream wire = AgentDataStream.open(ready, path, timeouts());
         SealedChannel channel =
             new SealedChannel(
                 wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {
@@ -176,20 +182,24 @@ public final class AgentClient {
    * @throws AgentBusyException if the agent has no free slot
    * @throws TransferRefusedException if the agent refuses permanently
    */
-  public ReadSession read(TransferOffer.OfferedDisk disk, TransferMode transfer)
+  public BlockReadSession read(TransferOffer.OfferedDisk disk, TransferMode transfer)
       throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
-    return new ReadSession(
-        announce(disk, ReadRequest.PREFIX + disk.snapshotId(), transfer, key), key);
+    return new BlockReadSession(
+        announce(disk, BlockReadRequest.PREFIX + disk.snapshotId(), transfer, key), key);
   }
 
-  /** Generates a random transfer key into {@code key}, and sends it to the agent over TLS to register a transfer. */
+  /**
+   * Generates a random transfer key into {@code key}, and sends it to the agent over TLS to
+   * register a transfer.
+   */
   private AnnouncedTransfer announce(
       TransferOffer.OfferedDisk disk, String path, TransferMode transfer, byte[] key)
       throws IOException, InterruptedException {
     random.nextBytes(key);
-    SegmentTransfer.Start start =
-        new SegmentTransfer.Start(Base64.getEncoder().encodeToString(key), Optional.of(transfer));
+    SegmentTransferHandshake.Start start =
+        new SegmentTransferHandshake.Start(
+            Base64.getEncoder().encodeToString(key), Optional.of(transfer));
     HttpCall call = prepare("POST", path, disk);
     BufferedResponse answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
     return ready(answer, call.connection().way());
@@ -200,11 +210,11 @@ public final class AgentClient {
   }
 
   /**
-   * Parses the agent's response to a transfer request. Uses only the port of the returned address, so that an agent cannot send the client to another
-   * machine.
+   * Parses the agent's response to a transfer request. Uses only the port of the returned address,
+   * so that an agent cannot send the client to another machine.
    */
   AnnouncedTransfer ready(BufferedResponse answer, DialRoute proved) throws IOException {
-    SegmentTransfer.Ready ready = decode(answer, SegmentTransfer.Ready.class);
+    SegmentTransferHandshake.Ready ready = decode(answer, SegmentTransferHandshake.Ready.class);
     return new AnnouncedTransfer(ports.block(proved, ready.endpoint().port()), ready.transferId());
   }
 
@@ -225,7 +235,7 @@ public final class AgentClient {
         send(prepare("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
     DiskHashes hashes;
     try {
-      String encoded = decode(answer, SegmentTransfer.SegmentList.class).hashes();
+      String encoded = decode(answer, SegmentTransferHandshake.SegmentList.class).hashes();
       hashes = DiskHashes.decode(disk.geometry(), Base64.getDecoder().decode(encoded));
     } catch (UpgradeNeededException e) {
       throw e;
@@ -324,7 +334,8 @@ public final class AgentClient {
     if (code.filter(FailureCode::isServiceOutage).isPresent()) {
       return new ServiceOutageException(words);
     }
-    // Treat HTTP 409 as retryable: the retry asks the coordinator for new tickets, which reveals whether the job was paused or cancelled.
+    // Treat HTTP 409 as retryable: the retry asks the coordinator for new tickets, which reveals
+    // whether the job was paused or cancelled.
     boolean passing =
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT

@@ -9,11 +9,11 @@ import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.SegmentReceiver;
+import io.sealift.client.disk.BlockDeviceWriter;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalFileException;
-import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.format.ImageFormat;
-import io.sealift.client.layout.DiskLayout;
+import io.sealift.client.layout.ExportFileLayout;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -41,7 +41,7 @@ public final class DiskDownload {
 
   private final SnapshotGeometry geometry;
   private final DownloadSettings route;
-  private final SegmentTransfers transfers;
+  private final SegmentTransferRunner transfers;
 
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong received = new AtomicLong();
@@ -70,7 +70,8 @@ public final class DiskDownload {
     this.number = number;
     this.geometry = route.first().disks().get(number).geometry();
     this.transfers =
-        new SegmentTransfers(route.first(), route.offers(), route.connections(), route.timeout());
+        new SegmentTransferRunner(
+            route.first(), route.offers(), route.connections(), route.timeout());
   }
 
   public int number() {
@@ -85,7 +86,7 @@ public final class DiskDownload {
   public DiskHashes hashes(TransferProgress progress) throws IOException, InterruptedException {
     if (list.isEmpty()) {
       transfers.run(
-          List.of(new SegmentTransfers.SegmentRef(number, 0)),
+          List.of(new SegmentTransferRunner.SegmentRef(number, 0)),
           (agent, offered, piece) -> list = Optional.of(withSameGeometry(agent.hashes(offered))),
           done::get,
           progress::retrying);
@@ -94,7 +95,8 @@ public final class DiskDownload {
   }
 
   /**
-   * Checks that the disk, block and segment sizes that the cluster first stated match those of the digest-verified segment list.
+   * Checks that the disk, block and segment sizes that the cluster first stated match those of the
+   * digest-verified segment list.
    */
   private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
     if (!checked.geometry().equals(geometry)) {
@@ -106,16 +108,16 @@ public final class DiskDownload {
   }
 
   /** Returns the layout of a raw or qcow2 file. */
-  public DiskLayout layout(ImageFormat format, TransferProgress progress)
+  public ExportFileLayout layout(ImageFormat format, TransferProgress progress)
       throws IOException, InterruptedException {
     return format == ImageFormat.RAW
-        ? new DiskLayout.Raw(geometry.sizeBytes())
+        ? new ExportFileLayout.Raw(geometry.sizeBytes())
         : new Qcow2Layout(geometry.sizeBytes(), hashes(progress).dataBlocks());
   }
 
   /**
-   * Downloads the disk's missing segments into a partial export file, and syncs the file. Bytes of an earlier export stay only if their segment
-   * matches the digest.
+   * Downloads the disk's missing segments into a partial export file, and syncs the file. Bytes of
+   * an earlier export stay only if their segment matches the digest.
    *
    * @param replaced if this file exists, equal blocks are taken from it
    * @throws LocalFileException if the file cannot be written
@@ -125,7 +127,8 @@ public final class DiskDownload {
       throws IOException, InterruptedException {
     continues = !part.isEmpty();
     part.writeFrame();
-    // Open the partial file for reading only when resuming, because opening loads a native library, which is slow.
+    // Open the partial file for reading only when resuming, because opening loads a native library,
+    // which is slow.
     try (DiskFile earlier = continues ? DiskFile.open(part.file(), Files.size(part.file())) : null;
         DiskFile old =
             Files.isReadable(replaced) ? DiskFile.open(replaced, Files.size(replaced)) : null) {
@@ -153,12 +156,13 @@ public final class DiskDownload {
   }
 
   /**
-   * Overwrites the start of a device with the raw disk, durably. Blocks that the device already holds are reused instead of downloaded.
+   * Overwrites the start of a device with the raw disk, durably. Blocks that the device already
+   * holds are reused instead of downloaded.
    *
    * @throws LocalFileException if the device cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
    */
-  public void toDevice(OutputDevice device, TransferProgress progress)
+  public void toDevice(BlockDeviceWriter device, TransferProgress progress)
       throws IOException, InterruptedException {
     try (DiskFile old = DiskFile.open(device.path(), geometry.sizeBytes())) {
       compareWith(old);
@@ -174,7 +178,7 @@ public final class DiskDownload {
     device.sync();
   }
 
-  private void eraseGaps(OutputDevice device, int segment) throws LocalFileException {
+  private void eraseGaps(BlockDeviceWriter device, int segment) throws LocalFileException {
     BitSet data = dataBlocks(segment).toBitSet();
     int count = geometry.blocksIn(segment);
     data.set(count);
@@ -189,7 +193,8 @@ public final class DiskDownload {
   }
 
   /**
-   * Writes a raw or qcow2 file from its first byte to its last. The download must be configured with a single connection.
+   * Writes a raw or qcow2 file from its first byte to its last. The download must be configured
+   * with a single connection.
    *
    * @throws LocalFileException if the stream cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
@@ -226,12 +231,14 @@ public final class DiskDownload {
   private void run(
       Collection<Integer> segments,
       TransferProgress progress,
-      SegmentTransfers.TransferAction mover)
+      SegmentTransferRunner.TransferAction mover)
       throws IOException, InterruptedException {
     long dataBytes = hashes(progress).dataBytes();
     long total = isErasing ? geometry.sizeBytes() - dataBytes : dataBytes;
     transfers.run(
-        segments.stream().map(segment -> new SegmentTransfers.SegmentRef(number, segment)).toList(),
+        segments.stream()
+            .map(segment -> new SegmentTransferRunner.SegmentRef(number, segment))
+            .toList(),
         mover,
         () -> {
           progress.report(done.get(), total);
@@ -278,13 +285,14 @@ public final class DiskDownload {
   }
 
   /**
-   * Downloads one segment, and passes each block with its disk offset to the sink. Returns the total size of the blocks.
+   * Downloads one segment, and passes each block with its disk offset to the sink. Returns the
+   * total size of the blocks.
    */
   private long fetch(
       AgentClient agent,
       TransferOffer.OfferedDisk offered,
       int segment,
-      DiskLayout.Sink<LocalFileException> sink)
+      ExportFileLayout.Sink<LocalFileException> sink)
       throws IOException, InterruptedException, FailureException {
     AtomicLong shown = new AtomicLong();
     SegmentWriter writer =
@@ -329,7 +337,8 @@ public final class DiskDownload {
   }
 
   /**
-   * Sets an older local disk, of any size, from which equal blocks are reused instead of downloaded.
+   * Sets an older local disk, of any size, from which equal blocks are reused instead of
+   * downloaded.
    */
   private void compareWith(FileDisk.SparseFile bytes) {
     if (route.transfer() == TransferMode.FULL || bytes.sizeBytes() == 0) {

@@ -197,7 +197,8 @@ public final class HashedDisk {
   }
 
   /**
-   * Hashes a segment again, and fails if it has changed. The file's modification time does not reveal every change.
+   * Hashes a segment again, and fails if it has changed. The file's modification time does not
+   * reveal every change.
    */
   BlockHashes readAgain(int segment) throws LocalFileException, FailureException {
     BlockHashes now = raw().hashes(segment);

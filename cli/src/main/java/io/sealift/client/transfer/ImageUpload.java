@@ -21,10 +21,14 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Uploads the disks of an image to an agent of its region. Segments that the image already has are
- * not sent again. Such segments cannot come from a different file, because the job fixes the digests of the disks.
+ * not sent again. Such segments cannot come from a different file, because the job fixes the
+ * digests of the disks.
  */
 public final class ImageUpload {
-  /** The heap budget for indexing the older versions against which patches are computed. The patch buffers have a separate budget of the same size. */
+  /**
+   * The heap budget for indexing the older versions against which patches are computed. The patch
+   * buffers have a separate budget of the same size.
+   */
   private static final long PATCH_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private final List<HashedDisk> disks;
@@ -37,12 +41,14 @@ public final class ImageUpload {
   private final AtomicLong done = new AtomicLong();
 
   /**
-   * For each unfinished segment, the bytes that the agent has written. The counts are kept across retries.
+   * For each unfinished segment, the bytes that the agent has written. The counts are kept across
+   * retries.
    */
-  private final Map<SegmentTransfers.SegmentRef, AtomicLong> moving = new ConcurrentHashMap<>();
+  private final Map<SegmentTransferRunner.SegmentRef, AtomicLong> moving =
+      new ConcurrentHashMap<>();
 
   /** The segments that this upload has sent. The coordinator learns of them a little later. */
-  private final Set<SegmentTransfers.SegmentRef> stored = ConcurrentHashMap.newKeySet();
+  private final Set<SegmentTransferRunner.SegmentRef> stored = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates an upload of these disks, in the order of the import request.
@@ -67,7 +73,7 @@ public final class ImageUpload {
   public UploadComplete run(TransferOffer.Source offers, TransferProgress progress)
       throws IOException, InterruptedException {
     TransferOffer offer = offers.fetch();
-    List<SegmentTransfers.SegmentRef> open =
+    List<SegmentTransferRunner.SegmentRef> open =
         missing(offer).stream().filter(piece -> !stored.contains(piece)).toList();
     long total = disks.stream().mapToLong(disk -> disk.hashes().dataBytes()).sum();
     moving.keySet().retainAll(open);
@@ -80,7 +86,7 @@ public final class ImageUpload {
               offer.disks().get(patches.size()).snapshotId(), pool, PATCH_BYTES / disks.size()));
     }
     try {
-      new SegmentTransfers(offer, offers, connections, timeout)
+      new SegmentTransferRunner(offer, offers, connections, timeout)
           .run(
               open,
               (agent, offered, piece) -> send(agent, offered, piece, patches.get(piece.disk())),
@@ -114,25 +120,25 @@ public final class ImageUpload {
   }
 
   /** Returns the segments with data that the coordinator does not know yet. */
-  private List<SegmentTransfers.SegmentRef> missing(TransferOffer offer) throws IOException {
+  private List<SegmentTransferRunner.SegmentRef> missing(TransferOffer offer) throws IOException {
     if (!offer.disks().stream()
         .map(TransferOffer.OfferedDisk::geometry)
         .toList()
         .equals(disks.stream().map(disk -> disk.hashes().geometry()).toList())) {
       throw new IOException("the coordinator expects other disks");
     }
-    List<SegmentTransfers.SegmentRef> open = new ArrayList<>();
+    List<SegmentTransferRunner.SegmentRef> open = new ArrayList<>();
     for (int disk = 0; disk < disks.size(); disk++) {
       for (BlockSet blocks : disks.get(disk).hashes().dataBlocks()) {
         if (!offer.disks().get(disk).uploaded().contains(blocks.segment())) {
-          open.add(new SegmentTransfers.SegmentRef(disk, blocks.segment()));
+          open.add(new SegmentTransferRunner.SegmentRef(disk, blocks.segment()));
         }
       }
     }
     return open;
   }
 
-  private long bytes(SegmentTransfers.SegmentRef piece) {
+  private long bytes(SegmentTransferRunner.SegmentRef piece) {
     return disks.get(piece.disk()).hashes().dataBlocks(piece.segment()).bytes();
   }
 
@@ -153,7 +159,7 @@ public final class ImageUpload {
   private void send(
       AgentClient agent,
       TransferOffer.OfferedDisk offered,
-      SegmentTransfers.SegmentRef piece,
+      SegmentTransferRunner.SegmentRef piece,
       UploadPatchSender patch)
       throws IOException, InterruptedException, FailureException {
     HashedDisk disk = disks.get(piece.disk());

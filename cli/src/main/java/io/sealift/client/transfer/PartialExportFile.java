@@ -3,10 +3,10 @@ package io.sealift.client.transfer;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.disk.DiskFile;
-import io.sealift.client.disk.FileReplacement;
+import io.sealift.client.disk.FilePermissionCopier;
 import io.sealift.client.disk.LocalFileException;
-import io.sealift.client.disk.Qcow2Clusters;
-import io.sealift.client.layout.DiskLayout;
+import io.sealift.client.disk.Qcow2ClusterReader;
+import io.sealift.client.layout.ExportFileLayout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.FailureException;
@@ -48,14 +48,14 @@ public final class PartialExportFile implements AutoCloseable {
   private final Path file;
   private final Path stateFile;
   private final DiskHashes disk;
-  private final DiskLayout layout;
+  private final ExportFileLayout layout;
   private final FileChannel state;
   private final FileChannel data;
   private final Map<Integer, Long> done;
   private final Optional<Object> identity;
   private boolean published;
 
-  private PartialExportFile(Path file, DiskHashes disk, DiskLayout layout, FileChannel state)
+  private PartialExportFile(Path file, DiskHashes disk, ExportFileLayout layout, FileChannel state)
       throws IOException, CommandFailure {
     this.file = file;
     this.stateFile = stateFile(file);
@@ -113,7 +113,7 @@ public final class PartialExportFile implements AutoCloseable {
    *
    * @throws CommandFailure with {@code REFUSED} if the file is foreign, or another export uses it
    */
-  public static PartialExportFile open(Path file, DiskHashes disk, DiskLayout layout)
+  public static PartialExportFile open(Path file, DiskHashes disk, ExportFileLayout layout)
       throws IOException, CommandFailure {
     requireOwn(stateFile(file));
     requireOwn(file);
@@ -235,13 +235,13 @@ public final class PartialExportFile implements AutoCloseable {
   }
 
   private boolean isRaw() {
-    return layout instanceof DiskLayout.Raw;
+    return layout instanceof ExportFileLayout.Raw;
   }
 
   /** Returns a reader for the virtual disk in a file of this export's format, raw or qcow2. */
   FileDisk.SparseFile diskIn(DiskFile content) throws IOException {
     try {
-      return isRaw() ? content : Qcow2Clusters.of(content);
+      return isRaw() ? content : Qcow2ClusterReader.of(content);
     } catch (FailureException e) {
       throw LocalFileException.of(e);
     }
@@ -338,14 +338,15 @@ public final class PartialExportFile implements AutoCloseable {
   }
 
   /**
-   * Ends the export: gives the final name to the complete file. If it replaces a file, it inherits that file's owner and permissions.
+   * Ends the export: gives the final name to the complete file. If it replaces a file, it inherits
+   * that file's owner and permissions.
    *
    * @throws FileAlreadyExistsException if the output exists and may not be replaced
    */
   public void publish(Path output, boolean mayReplace) throws IOException, CommandFailure {
     requireIntact();
     if (mayReplace && Files.isRegularFile(output, LinkOption.NOFOLLOW_LINKS)) {
-      FileReplacement.copyPermissions(output, file);
+      FilePermissionCopier.copyPermissions(output, file);
       Files.move(file, output, StandardCopyOption.ATOMIC_MOVE);
     } else {
       Files.move(file, output);

@@ -2,7 +2,7 @@ package io.sealift.client.transfer;
 
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.client.disk.LocalFileException;
-import io.sealift.client.layout.DiskLayout;
+import io.sealift.client.layout.ExportFileLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -10,13 +10,14 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Writes an exported file to a stream, which cannot seek. Skips blocks that a retried download delivers a second time. Used by one thread at a time.
+ * Writes an exported file to a stream, which cannot seek. Skips blocks that a retried download
+ * delivers a second time. Used by one thread at a time.
  */
 final class SequentialDiskWriter {
   private static final int ZERO_BYTES = 1 << 20;
 
   private final WritableByteChannel stream;
-  private final DiskLayout layout;
+  private final ExportFileLayout layout;
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_BYTES);
 
   /** The segment's blocks that are not written yet, by their positions in the file. */
@@ -24,13 +25,17 @@ final class SequentialDiskWriter {
 
   private long written;
 
-  SequentialDiskWriter(WritableByteChannel stream, DiskLayout layout) throws LocalFileException {
+  SequentialDiskWriter(WritableByteChannel stream, ExportFileLayout layout)
+      throws LocalFileException {
     this.stream = stream;
     this.layout = layout;
     layout.writeHead((bytes, position) -> append(bytes));
   }
 
-  /** Registers the blocks of the segment that is downloaded next. Writes the preceding zeros now, so that they do not stall the agent's connection later. */
+  /**
+   * Registers the blocks of the segment that is downloaded next. Writes the preceding zeros now, so
+   * that they do not stall the agent's connection later.
+   */
   void expect(BlockSet blocks) throws LocalFileException {
     for (int block : blocks.numbers()) {
       awaited.add(layout.filePosition(blocks.geometry().blockOffset(blocks.segment(), block)));

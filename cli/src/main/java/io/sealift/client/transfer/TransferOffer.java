@@ -4,7 +4,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.Proxies;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param certificateSha256 SHA-256 of the agent's certificate, 64 hexadecimal digits
  */
 public record TransferOffer(
-    AgentPorts agent, Proxies proxies, String certificateSha256, List<OfferedDisk> disks) {
+    AgentDialers agent, Proxies proxies, String certificateSha256, List<OfferedDisk> disks) {
 
   private static final int MAX_DISKS = 64;
 
@@ -36,13 +36,19 @@ public record TransferOffer(
     }
   }
 
-  /** Supplies an agent's address and fresh tickets. Called again when a ticket has expired or an agent has stopped. */
+  /**
+   * Supplies an agent's address and fresh tickets. Called again when a ticket has expired or an
+   * agent has stopped.
+   */
   @FunctionalInterface
   public interface Source {
     /** Fetches an agent's address and fresh tickets for the same disks. */
     TransferOffer fetch() throws IOException, InterruptedException;
 
-    /** Returns the transfer mode to use: {@code wanted} if the settings of the snapshot's region allow it, and otherwise the region's mode. */
+    /**
+     * Returns the transfer mode to use: {@code wanted} if the settings of the snapshot's region
+     * allow it, and otherwise the region's mode.
+     */
     default TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
       return wanted;
     }
@@ -78,7 +84,7 @@ public record TransferOffer(
 
   public static TransferOffer of(DownloadJson answer, Proxies proxies) throws IOException {
     return of(
-        new AgentPorts(answer.endpoint(), answer.others()),
+        new AgentDialers(answer.endpoint(), answer.others()),
         proxies,
         answer.certificateSha256(),
         answer.disks().stream()
@@ -94,7 +100,7 @@ public record TransferOffer(
 
   private static TransferOffer of(UploadJson answer, Proxies proxies) throws IOException {
     return of(
-        new AgentPorts(answer.endpoint(), answer.others()),
+        new AgentDialers(answer.endpoint(), answer.others()),
         proxies,
         answer.certificateSha256(),
         answer.disks().stream()
@@ -111,7 +117,7 @@ public record TransferOffer(
   }
 
   private static TransferOffer of(
-      AgentPorts agent, Proxies proxies, String certificate, Stream<OfferedDisk> disks)
+      AgentDialers agent, Proxies proxies, String certificate, Stream<OfferedDisk> disks)
       throws IOException {
     try {
       return new TransferOffer(agent, proxies, certificate, disks.toList());

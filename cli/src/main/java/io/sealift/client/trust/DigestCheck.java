@@ -3,14 +3,15 @@ package io.sealift.client.trust;
 import io.sealift.client.ImageNames;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
-import io.sealift.model.release.NewerFormatPrefix;
+import io.sealift.model.release.NewerFormatDetector;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Verifies that an image's digest matches its disks' digests, against which readers check each block. Otherwise a compromised head office could pair a trusted image digest with other disks.
+ * Verifies that an image's digest matches its disks' digests, against which readers check each
+ * block. Otherwise a compromised head office could pair a trusted image digest with other disks.
  */
 public final class DigestCheck {
   private DigestCheck() {}
@@ -25,7 +26,7 @@ public final class DigestCheck {
     Optional<String> pinned = ImageName.parse(typed).flatMap(ImageName::digest);
     if (pinned.isPresent() && !pinned.equals(image.digest().map(ImageDigest::value))) {
       throw new UntrustedImageException(
-          NewerFormatPrefix.of(pinned.get(), ImageDigest.PREFIX)
+          NewerFormatDetector.of(pinned.get(), ImageDigest.PREFIX)
               .map(newer -> "this digest " + newer.getMessage())
               .orElse(forged(image, pinned.get())));
     }

@@ -6,8 +6,8 @@ import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.Subprocesses;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
-import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.publisher.PublisherStatement;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,8 @@ public final class SigningKey {
   }
 
   /**
-   * Checks that the file is a usable SSH key, so that a bad key fails before a long import. Asks for no passphrase.
+   * Checks that the file is a usable SSH key, so that a bad key fails before a long import. Asks
+   * for no passphrase.
    *
    * @param file the private key, or the public one if {@code ssh-agent} holds the private key
    * @throws CommandFailure with {@code USAGE} for a missing, weak or unsupported key, or {@code
@@ -74,12 +75,13 @@ public final class SigningKey {
   }
 
   /**
-   * Signs a version's name, number, digest and boot facts. The caller must have computed the digest from the publisher's own disks.
+   * Signs a version's name, number, digest and boot facts. The caller must have computed the digest
+   * from the publisher's own disks.
    *
    * @throws CommandFailure with {@code REFUSED} if {@code ssh-keygen} fails, or {@code FAILED} if
    *     its signature does not verify
    */
-  public PublisherSignature sign(ImageStatement statement)
+  public PublisherSignature sign(PublisherStatement statement)
       throws IOException, InterruptedException, CommandFailure {
     String armored =
         keygen(
@@ -114,7 +116,8 @@ public final class SigningKey {
       throws IOException, InterruptedException, CommandFailure {
     Process process;
     try {
-      // Hide secret environment variables, unless an SSH_ASKPASS program may need one for the passphrase. Sealift's own secrets are always hidden.
+      // Hide secret environment variables, unless an SSH_ASKPASS program may need one for the
+      // passphrase. Sealift's own secrets are always hidden.
       process =
           Subprocesses.builder(
                   command,

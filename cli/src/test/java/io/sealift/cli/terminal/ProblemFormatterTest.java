@@ -31,7 +31,8 @@ class ProblemFormatterTest {
             .since(since.toInstant())
             .consequences(List.of(release))
             .build();
-    var program = new CommandHints("sealift", List.of(), false, Optional.empty(), Optional.empty());
+    var program =
+        new CommandHintFormatter("sealift", List.of(), false, Optional.empty(), Optional.empty());
 
     assertThat(ProblemFormatter.of(offline, program, since.plusHours(1).toInstant()))
         .containsExactly(

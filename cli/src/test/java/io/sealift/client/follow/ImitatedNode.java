@@ -93,8 +93,8 @@ final class ImitatedNode {
     return root.resolve(path);
   }
 
-  private FollowEntry entry() {
-    return new FollowEntry(
+  private FollowConfig entry() {
+    return new FollowConfig(
         "web",
         TestSite.SOUTH,
         "web",
@@ -111,15 +111,16 @@ final class ImitatedNode {
     return new ProxmoxPlatform(
         entry(),
         programs,
-        new ProxmoxFiles(file(name.equals("pve1") ? "etc/pve" : "etc/pve-" + name)),
+        new ProxmoxConfigReader(file(name.equals("pve1") ? "etc/pve" : "etc/pve-" + name)),
         UserMessages.to(notes::add));
   }
 
-  FollowPass pass(SiteImage latest) throws IOException, InterruptedException, CommandFailure {
+  TemplateReconciler pass(SiteImage latest)
+      throws IOException, InterruptedException, CommandFailure {
     site.offer(latest);
-    FollowPass pass =
-        new FollowPass(
-            new FollowCache(programs.directory(), entry()),
+    TemplateReconciler pass =
+        new TemplateReconciler(
+            new FollowDiskCache(programs.directory(), entry()),
             platform(),
             Optional.empty(),
             UserMessages.to(notes::add));

@@ -40,7 +40,7 @@ final class ProxmoxClusterTest {
     threads.shutdownNow();
   }
 
-  private Future<FollowPass> start(ImitatedNode node) {
+  private Future<TemplateReconciler> start(ImitatedNode node) {
     return threads.submit(() -> node.pass(TestSite.image(1, true, 1)));
   }
 
@@ -92,9 +92,9 @@ final class ProxmoxClusterTest {
   @Test
   void aNodeWaitsForTheImportOfAnother() throws Exception {
     Files.createFile(first.file("run/stall"));
-    Future<FollowPass> importing = start(first);
+    Future<TemplateReconciler> importing = start(first);
     await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(first.file("run/stalled")));
-    Future<FollowPass> waiting = start(second);
+    Future<TemplateReconciler> waiting = start(second);
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> second.notes.toString().contains("waiting until node pve1"));
@@ -110,8 +110,8 @@ final class ProxmoxClusterTest {
   @Test
   void nodesThatStartAtOnceMakeOneTemplate() throws Exception {
     Files.createFile(first.file("run/stall-create"));
-    Future<FollowPass> one = start(first);
-    Future<FollowPass> other = start(second);
+    Future<TemplateReconciler> one = start(first);
+    Future<TemplateReconciler> other = start(second);
     await()
         .atMost(Duration.ofMinutes(1))
         .until(

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.report.UserMessages;
-import io.sealift.protocol.view.DecisionStamp;
-import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,10 +28,11 @@ final class RollbackGuardTest {
   private static final String LATER = "this host has seen a later decision";
   private static final String UNEXPLAINED = "shows no rollback, withdrawal or deletion of web:2";
 
-  private final FollowPassTest.MemoryPlatform platform = new FollowPassTest.MemoryPlatform();
+  private final TemplateReconcilerTest.MemoryPlatform platform =
+      new TemplateReconcilerTest.MemoryPlatform();
   private final List<String> notes = new ArrayList<>();
-  private final FollowEntry entry =
-      new FollowEntry(
+  private final FollowConfig entry =
+      new FollowConfig(
           "web",
           TestSite.SOUTH,
           "web",
@@ -51,21 +52,21 @@ final class RollbackGuardTest {
     site = new TestSite(cache);
   }
 
-  private static DecisionStamp at(long journal, long sequence) {
-    return new DecisionStamp(journal, sequence);
+  private static DecisionSequenceNumber at(long journal, long sequence) {
+    return new DecisionSequenceNumber(journal, sequence);
   }
 
   private static SiteImage latest(
-      int version, DecisionStamp stamp, int takenBackUpTo, Integer... withdrawn) {
+      int version, DecisionSequenceNumber stamp, int takenBackUpTo, Integer... withdrawn) {
     return TestSite.with(
         TestSite.image(version, true, 1),
-        new NameHistory(stamp, List.of(withdrawn), takenBackUpTo, List.of()));
+        new VersionWithdrawalHistory(stamp, List.of(withdrawn), takenBackUpTo, List.of()));
   }
 
   private void pass(boolean acceptsOlder, SiteImage... answer) throws Exception {
     site.images = List.of(answer);
     UserMessages to = UserMessages.to(notes::add);
-    new FollowPass(new FollowCache(cache, entry), platform, Optional.empty(), to)
+    new TemplateReconciler(new FollowDiskCache(cache, entry), platform, Optional.empty(), to)
         .run(site, site.seen(entry, acceptsOlder, to));
   }
 
@@ -148,7 +149,7 @@ final class RollbackGuardTest {
 
   @Test
   void aVersionBelowARollbackStaysIfItStillStands() throws Exception {
-    var history = new NameHistory(at(5, 4), List.of(3), 3, List.of(2));
+    var history = new VersionWithdrawalHistory(at(5, 4), List.of(3), 3, List.of(2));
     passes(latest(2, at(5, 4), 3, 3));
 
     assertRefused(TestSite.with(FIRST, history), UNEXPLAINED);

@@ -45,7 +45,8 @@ final class RootPathsTest {
 
   @Test
   void aTimerGetsNoJavaOfAnotherUser() {
-    assertThatThrownBy(() -> FollowTimers.requireTrusted(Map.of("JAVA_HOME", foreign + "/jdk")))
+    assertThatThrownBy(
+            () -> SystemdFollowTimers.requireTrusted(Map.of("JAVA_HOME", foreign + "/jdk")))
         .hasMessageStartingWith("JAVA_HOME: root does not trust");
   }
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.Build;
-import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +49,8 @@ class TemplateBootIT {
 
   /** The options that {@code image follow --into proxmox:local} gives to {@code qm}. */
   private static Map<String, String> templateOf(Path disk, String bootMode) throws IOException {
-    FollowEntry entry =
-        new FollowEntry(
+    FollowConfig entry =
+        new FollowConfig(
             "web",
             new RegionId("south"),
             "web",
@@ -64,11 +64,12 @@ class TemplateBootIT {
     Build build =
         new Build(
             ImageDigest.of(List.of()), Optional.of(bootMode), Optional.empty(), Optional.empty());
-    var size = new NewTemplate.DiskSize(Files.size(disk), Files.size(disk));
+    var size = new TemplateSpec.DiskSize(Files.size(disk), Files.size(disk));
     ProxmoxHardware hardware =
         new ProxmoxHardware(
             entry,
-            new NewTemplate(entry.mark(1, build, new DecisionStamp(0, 0)), build, List.of(size)));
+            new TemplateSpec(
+                entry.mark(1, build, new DecisionSequenceNumber(0, 0)), build, List.of(size)));
     Map<String, String> options = hardware.machine();
     options.putAll(hardware.drives(List.of(disk)));
     return options;

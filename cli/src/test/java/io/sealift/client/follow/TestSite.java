@@ -2,7 +2,7 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.site.SiteCatalog;
+import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
@@ -12,9 +12,9 @@ import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJsonBuilder;
 import io.sealift.protocol.api.OpenEnum;
-import io.sealift.protocol.view.DecisionStamp;
-import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.security.signature.Hashes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A region in memory with the image {@code web}. Its disks are qcow2 headers and zeros. */
-final class TestSite implements FollowPass.ImageSource {
+final class TestSite implements TemplateReconciler.ImageSource {
   static final RegionId SOUTH = new RegionId("south");
   static final long MIB = 1 << 20;
 
@@ -37,7 +37,7 @@ final class TestSite implements FollowPass.ImageSource {
   private static final int QCOW2_MAGIC = 0x514649fb;
 
   List<SiteImage> images = List.of();
-  NewTemplate.DiskSize size = new NewTemplate.DiskSize(64 * MIB, MIB);
+  TemplateSpec.DiskSize size = new TemplateSpec.DiskSize(64 * MIB, MIB);
   int exports;
 
   /** Happens in the middle of each download. */
@@ -58,8 +58,8 @@ final class TestSite implements FollowPass.ImageSource {
   }
 
   /** An entry for {@code web} that keeps two templates. */
-  static FollowEntry entry(String kind, String place, Map<String, String> settings) {
-    return new FollowEntry(
+  static FollowConfig entry(String kind, String place, Map<String, String> settings) {
+    return new FollowConfig(
         "web",
         SOUTH,
         "web",
@@ -100,7 +100,7 @@ final class TestSite implements FollowPass.ImageSource {
         Optional.empty());
   }
 
-  static SiteImage with(SiteImage entry, NameHistory history) {
+  static SiteImage with(SiteImage entry, VersionWithdrawalHistory history) {
     return new SiteImage(
         entry.image(),
         entry.geometries(),
@@ -125,8 +125,8 @@ final class TestSite implements FollowPass.ImageSource {
     lastOffered = version;
     int newest = latest.releasedLater().stream().reduce(version, Math::max);
     var history =
-        new NameHistory(
-            new DecisionStamp(1, 1000L * rollbacks + newest),
+        new VersionWithdrawalHistory(
+            new DecisionSequenceNumber(1, 1000L * rollbacks + newest),
             Stream.of(withdrawn).map(entry -> entry.image().version()).toList(),
             takenBackUpTo,
             latest.releasedLater());
@@ -134,7 +134,7 @@ final class TestSite implements FollowPass.ImageSource {
   }
 
   /** Returns what the host remembers, in a file beside its cache. */
-  RollbackGuard seen(FollowEntry entry, boolean acceptsOlder, UserMessages notes) {
+  RollbackGuard seen(FollowConfig entry, boolean acceptsOlder, UserMessages notes) {
     return new RollbackGuard(decisionsFile(), entry, acceptsOlder, notes);
   }
 
@@ -158,12 +158,12 @@ final class TestSite implements FollowPass.ImageSource {
   }
 
   @Override
-  public SiteCatalog catalog() {
-    return new SiteCatalog(SOUTH, OWNER, images);
+  public SiteImageCatalog catalog() {
+    return new SiteImageCatalog(SOUTH, OWNER, images);
   }
 
   @Override
-  public List<NewTemplate.DiskSize> sizes(ImageJson image) {
+  public List<TemplateSpec.DiskSize> sizes(ImageJson image) {
     return Collections.nCopies(image.disks().size(), size);
   }
 

@@ -165,7 +165,7 @@ class ForeignImagesTest {
     Files.delete(raw);
 
     FileKind kind =
-        new ImageInspector().detectKind(DiskSource.whole(directory.resolve(name))).orElseThrow();
+        new ImageInspector().detectKind(DiskFileRange.whole(directory.resolve(name))).orElseThrow();
 
     assertThat(kind).isEqualTo(expected);
     assertThat(shell(kind.unpackCommand(Path.of(name)))).isZero();

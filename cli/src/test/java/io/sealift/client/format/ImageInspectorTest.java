@@ -49,7 +49,7 @@ class ImageInspectorTest {
     Path image = images().converted(images().rawDisk(), ImageFormat.QCOW2, "compat=1.1");
 
     assertThat(inspector.inspect(image, ImageFormat.RAW).sizeBytes()).isEqualTo(Files.size(image));
-    assertThat(inspector.detectKind(DiskSource.whole(image))).contains(FileKind.QCOW2);
+    assertThat(inspector.detectKind(DiskFileRange.whole(image))).contains(FileKind.QCOW2);
   }
 
   @Test
@@ -107,7 +107,7 @@ class ImageInspectorTest {
 
     Path back = directory.resolve("back.raw");
     InspectedImage accepted =
-        new InspectedImage(DiskSource.whole(overlay), format, TestImages.DISK_BYTES, false);
+        new InspectedImage(DiskFileRange.whole(overlay), format, TestImages.DISK_BYTES, false);
     new QemuImg(warning -> {}).convert(accepted, back, () -> {});
 
     assertThat(Files.readAllBytes(back)).containsOnly(0);
@@ -119,7 +119,7 @@ class ImageInspectorTest {
     Path back = directory.resolve("back.raw");
     InspectedImage larger =
         new InspectedImage(
-            DiskSource.whole(image), ImageFormat.QCOW2, TestImages.DISK_BYTES + 512, false);
+            DiskFileRange.whole(image), ImageFormat.QCOW2, TestImages.DISK_BYTES + 512, false);
 
     assertThatThrownBy(() -> new QemuImg(warning -> {}).convert(larger, back, () -> {}))
         .isInstanceOf(ConversionException.class)

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.disk.DiskFile;
-import io.sealift.client.disk.Qcow2Clusters;
+import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.download.ChecksumList;
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.FileKind;
 import io.sealift.client.format.FirmwareDetector;
 import io.sealift.client.format.ImageFormat;
@@ -79,19 +79,20 @@ public enum FuzzedParser {
       Object unused =
           switch (this) {
             case DISK -> {
-              DiskSource disk = expanded(bytes);
+              DiskFileRange disk = expanded(bytes);
               readAsOlderVersion(disk);
               readBootLayout(disk);
               yield new ImageInspector()
                   .inspect(disk, kind(disk).flatMap(FileKind::format).orElse(ImageFormat.RAW));
             }
             case OVA ->
-                new OvaArchive(DiskSource.whole(Files.write(FILE, withChecksums(bytes))), workspace)
+                new OvaArchive(
+                        DiskFileRange.whole(Files.write(FILE, withChecksums(bytes))), workspace)
                     .findings();
             case OVF -> new OvfDescription(bytes).disks();
             case MANIFEST -> OvaManifest.parse(bytes);
             case COMPRESSION -> {
-              DiskSource packed = DiskSource.whole(Files.write(FILE, bytes));
+              DiskFileRange packed = DiskFileRange.whole(Files.write(FILE, bytes));
               yield workspace.unpacked(
                   List.of(packed),
                   "",
@@ -108,23 +109,23 @@ public enum FuzzedParser {
   }
 
   /** An export reads the file that it replaces. */
-  private static void readAsOlderVersion(DiskSource disk) throws IOException {
+  private static void readAsOlderVersion(DiskFileRange disk) throws IOException {
     try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
-      FileDisk.SparseFile older = Qcow2Clusters.of(file);
+      FileDisk.SparseFile older = Qcow2ClusterReader.of(file);
       older.read(0, new byte[SECTOR], 0, (int) Math.min(SECTOR, older.sizeBytes()));
     } catch (FailureException e) {
       throw new AssertionError("a read has left the file", e);
     }
   }
 
-  private static void readBootLayout(DiskSource disk) throws IOException {
+  private static void readBootLayout(DiskFileRange disk) throws IOException {
     try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
       var unused = FirmwareDetector.onlyFirmware(List.of(file, file));
       var unusedToo = FirmwareDetector.bootsBothWays(file);
     }
   }
 
-  private static Optional<FileKind> kind(DiskSource file)
+  private static Optional<FileKind> kind(DiskFileRange file)
       throws IOException, ImageRefusedException {
     return new ImageInspector().detectKind(file);
   }
@@ -149,7 +150,7 @@ public enum FuzzedParser {
     return Arrays.copyOf(input.array(), input.position());
   }
 
-  private static DiskSource expanded(byte[] sectors) throws IOException, ImageRefusedException {
+  private static DiskFileRange expanded(byte[] sectors) throws IOException, ImageRefusedException {
     try (RandomAccessFile file = new RandomAccessFile(FILE.toFile(), "rw")) {
       file.setLength(0);
       for (int at = 2; at < sectors.length; at += SECTOR + 2) {
@@ -157,7 +158,7 @@ public enum FuzzedParser {
         file.write(sectors, at, Math.min(SECTOR, sectors.length - at));
       }
     }
-    return DiskSource.whole(FILE);
+    return DiskFileRange.whole(FILE);
   }
 
   /** Otherwise almost no changed header of a tar archive would be parsed. */

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.ImageRefusedException;
 import java.io.ByteArrayOutputStream;
 import java.io.RandomAccessFile;
@@ -60,7 +60,7 @@ class TarIndexTest {
       file.setLength(tar.size() + LARGE + 1024);
     }
 
-    assertThat(read(ova).get("large.vmdk")).isEqualTo(new DiskSource(ova, tar.size(), LARGE));
+    assertThat(read(ova).get("large.vmdk")).isEqualTo(new DiskFileRange(ova, tar.size(), LARGE));
   }
 
   @Test
@@ -153,8 +153,8 @@ class TarIndexTest {
     assertRefused("damaged");
   }
 
-  private static Map<String, DiskSource> read(Path archive) throws Exception {
-    return TarIndex.read(DiskSource.whole(archive));
+  private static Map<String, DiskFileRange> read(Path archive) throws Exception {
+    return TarIndex.read(DiskFileRange.whole(archive));
   }
 
   private void assertRefused(String reason) throws Exception {

@@ -92,7 +92,7 @@ class NbdServerTest {
     assertThatThrownBy(() -> structured.read(0, new byte[2 * MIB], 2 * MIB))
         .hasMessageContaining("error " + error);
 
-    NbdWire simple = oldClient(name);
+    NbdMessageChannel simple = oldClient(name);
     read(simple, MIB, 1);
     assertThat(simple.receive(16).getInt(4)).isEqualTo(error);
     read(simple, 0, 2 * MIB);
@@ -115,7 +115,7 @@ class NbdServerTest {
   })
   void anythingButAReadWithinTheDiskIsRefused(short type, long position, int length, int error)
       throws IOException {
-    NbdWire wire = oldClient("disk");
+    NbdMessageChannel wire = oldClient("disk");
     new NbdRequest((short) 0, type, 7, position, length).send(wire);
     wire.send(ByteBuffer.allocate(5).position(type == NbdProtocol.CMD_WRITE ? length : 0));
     assertThat(wire.receive(16).getInt(4)).isEqualTo(error);
@@ -124,7 +124,7 @@ class NbdServerTest {
 
   @Test
   void aLaterReadPassesABlockedOneWhichEndsWithItsClient() throws Exception {
-    NbdWire wire = oldClient("blocked");
+    NbdMessageChannel wire = oldClient("blocked");
     read(wire, MIB, 1);
     exports.blocked.acquire();
     assertReads(wire, 5, 100);
@@ -134,7 +134,7 @@ class NbdServerTest {
 
   @Test
   void aServerThatStopsSendsNoErrorForAWaitingRead() throws Exception {
-    NbdWire wire = oldClient("blocked");
+    NbdMessageChannel wire = oldClient("blocked");
     read(wire, MIB, 1);
     exports.blocked.acquire();
     server.close();
@@ -146,7 +146,7 @@ class NbdServerTest {
   @Test
   void clientsThatHoldAllBuffersStallNoOtherOne() throws Exception {
     for (int client = 0; client < 100; client++) {
-      NbdWire deaf = oldClient("disk");
+      NbdMessageChannel deaf = oldClient("disk");
       for (int request = 0; request < 20; request++) {
         read(deaf, 0, 32 * MIB);
       }
@@ -158,7 +158,7 @@ class NbdServerTest {
 
   @Test
   void silentClientsGiveWayButWorkingOnesStay() throws IOException {
-    NbdWire first = oldClient("disk");
+    NbdMessageChannel first = oldClient("disk");
     assertReads(first, 0, 1);
     for (int client = 0; client < NbdServer.MAX_CONNECTIONS; client++) {
       connect();
@@ -218,24 +218,24 @@ class NbdServerTest {
   }
 
   /** Connects with the oldest option, and so gets simple replies. */
-  private NbdWire oldClient(String name) throws IOException {
-    NbdWire wire = new NbdWire(connect());
+  private NbdMessageChannel oldClient(String name) throws IOException {
+    NbdMessageChannel wire = new NbdMessageChannel(connect());
     wire.receive(18);
     wire.send(
         ByteBuffer.allocate(16)
             .putInt(1)
             .putLong(NbdProtocol.OPTION_MAGIC)
             .putInt(NbdProtocol.OPT_EXPORT_NAME));
-    wire.send(NbdWire.counted(name, 0));
+    wire.send(NbdMessageChannel.counted(name, 0));
     assertThat(wire.receive(134).getLong()).isEqualTo(SIZE);
     return wire;
   }
 
-  private static void read(NbdWire wire, int position, int length) throws IOException {
+  private static void read(NbdMessageChannel wire, int position, int length) throws IOException {
     new NbdRequest((short) 0, NbdProtocol.CMD_READ, position, position, length).send(wire);
   }
 
-  private void assertReads(NbdWire wire, int position, int length) throws IOException {
+  private void assertReads(NbdMessageChannel wire, int position, int length) throws IOException {
     read(wire, position, length);
     ByteBuffer header = wire.receive(16);
     assertThat(header.getInt(4)).isZero();

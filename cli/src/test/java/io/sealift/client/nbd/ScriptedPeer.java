@@ -58,11 +58,11 @@ public final class ScriptedPeer implements ByteChannel {
 
   /** Returns the bytes that the server sends. */
   public byte[] runServer() {
-    NbdWire wire = new NbdWire(this);
+    NbdMessageChannel wire = new NbdMessageChannel(this);
     try (NbdHandshake handshake = new NbdHandshake(wire, new HalfEmpty())) {
       Optional<NbdHandshake.NegotiatedSession> agreement = handshake.run();
       while (agreement.isPresent()) {
-        new NbdReply(wire, agreement.get(), NbdRequest.receive(wire), BUFFER).send();
+        new NbdReplyWriter(wire, agreement.get(), NbdRequest.receive(wire), BUFFER).send();
       }
     } catch (IOException e) {
       // The input has ended, or breaks the protocol.

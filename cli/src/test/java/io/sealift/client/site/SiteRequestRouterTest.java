@@ -25,10 +25,10 @@ import io.sealift.protocol.api.SitesJson.SiteJson;
 import io.sealift.protocol.api.VersionApi;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi.Greeting;
 import io.sealift.protocol.view.HostApi.OfflineStatus;
 import io.sealift.protocol.view.HostApi.SiteImages;
-import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
@@ -91,10 +91,10 @@ class SiteRequestRouterTest {
 
     environment.put("HOME", home.toString());
     ApiClient client = new ApiClient(LOGIN, Duration.ZERO, note -> {});
-    new SavedSites(client, environment)
+    new KnownSitesCache(client, environment)
         .save(
-            SavedSitesTest.answer(
-                SiteCatalogTest.COORDINATOR.verifier().encoded().get(0),
+            KnownSitesCacheTest.answer(
+                SiteImageCatalogTest.COORDINATOR.verifier().encoded().get(0),
                 site(new RegionId("north"), 1),
                 site(SOUTH, 1, server.getAddress().getPort())));
     sites = new SiteRequestRouter(client, environment, UserMessages.to(notes::add));
@@ -133,15 +133,16 @@ class SiteRequestRouterTest {
       exchange.getRequestBody().readAllBytes();
       String proof = exchange.getRequestHeaders().getFirst("Authorization");
       proofs.add(proof);
-      if (!proof.endsWith(HostProof.of(LOGIN.accessKey(), SOUTH, certificate + challenge).text())) {
+      if (!proof.endsWith(
+          HostAccessKeyProof.of(LOGIN.accessKey(), SOUTH, certificate + challenge).text())) {
         send(exchange, 401, ErrorJson.of(Refusal.of(RefusalReason.NOT_PERMITTED, "", "old"), ""));
       } else if (refusal.isPresent()) {
         send(exchange, 403, ErrorJson.of(refusal.get(), ""));
       } else {
         List<SignedImage> images =
             List.of(
-                SiteCatalogTest.signed("south", "alice", "web", 7, true),
-                SiteCatalogTest.signed("south", "alice", "db", 3, true));
+                SiteImageCatalogTest.signed("south", "alice", "web", 7, true),
+                SiteImageCatalogTest.signed("south", "alice", "db", 3, true));
         send(exchange, 200, new SiteImages(images, "auto", alone));
       }
     }
@@ -218,15 +219,15 @@ class SiteRequestRouterTest {
             new Endpoint("127.0.0.1", server.getAddress().getPort()),
             AGENT.verifier().encoded().get(0),
             Optional.of(others));
-    new SavedSites(sites.client(), environment)
+    new KnownSitesCache(sites.client(), environment)
         .save(
-            SavedSitesTest.answer(
-                SiteCatalogTest.COORDINATOR.verifier().encoded().get(0),
+            KnownSitesCacheTest.answer(
+                SiteImageCatalogTest.COORDINATOR.verifier().encoded().get(0),
                 new SiteJson(SOUTH, List.of(saved), Optional.empty())));
     environment.put("HTTPS_PROXY", "127.0.0.1:1");
 
     try {
-      assertThat(run("image show web -r south").out()).contains(SiteCatalogTest.id(7));
+      assertThat(run("image show web -r south").out()).contains(SiteImageCatalogTest.id(7));
     } finally {
       agent.stop(0);
     }
@@ -301,7 +302,7 @@ class SiteRequestRouterTest {
         .containsExactly("web");
     assertThat(run("image list --limit 1 --json").json().path("names")).hasSize(1);
     assertThat(run("image list --shared --json").json().path("images")).isEmpty();
-    assertThat(run("image show web").out()).contains(SiteCatalogTest.id(7));
+    assertThat(run("image show web").out()).contains(SiteImageCatalogTest.id(7));
     assertThat(run("image show web:6").exitCode()).isEqualTo(ExitCode.NOT_FOUND.value());
     assertThat(run("image list --region north").exitCode()).isEqualTo(ExitCode.FAILED.value());
   }

@@ -8,14 +8,14 @@ import io.sealift.client.ApiJson;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.SegmentTransfer;
+import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
@@ -52,7 +52,7 @@ class AgentClientTest {
     client =
         new AgentClient(
             new TransferOffer(
-                new AgentPorts(endpoint, Optional.empty()),
+                new AgentDialers(endpoint, Optional.empty()),
                 Proxies.NONE,
                 "00".repeat(32),
                 List.of(disk)),
@@ -73,10 +73,11 @@ class AgentClientTest {
 
   @Test
   void aBlockPortThatNeitherTakesNorAnswersIsGivenUp() throws Exception {
-    var ready = new SegmentTransfer.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
+    var ready =
+        new SegmentTransferHandshake.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
     var timeouts = new BlockConnection.Timeouts(Duration.ofSeconds(10), SHORT);
-    try (BlockPortStream wire =
-        BlockPortStream.open(
+    try (AgentDataStream wire =
+        AgentDataStream.open(
             new AgentClient.AnnouncedTransfer(Dialer.of(ready.endpoint()), ready.transferId()),
             "/v1/uploads/s-1/0",
             timeouts)) {

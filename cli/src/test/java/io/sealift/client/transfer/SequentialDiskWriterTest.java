@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.client.layout.DiskLayout;
+import io.sealift.client.layout.ExportFileLayout;
 import io.sealift.model.SnapshotGeometry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +27,8 @@ class SequentialDiskWriterTest {
             BitSet.valueOf(new byte[] {0b0110_1010}));
     ByteArrayOutputStream stream = new ByteArrayOutputStream();
     SequentialDiskWriter output =
-        new SequentialDiskWriter(Channels.newChannel(stream), new DiskLayout.Raw(disk.length));
+        new SequentialDiskWriter(
+            Channels.newChannel(stream), new ExportFileLayout.Raw(disk.length));
     byte[] buffer = new byte[BLOCK];
 
     for (int[] attempt : new int[][] {{1}, {1, 3, 5}, {1, 3, 5, 6}}) {
@@ -47,7 +48,7 @@ class SequentialDiskWriterTest {
   void anEarlyBlockIsNotWrittenToAWrongPlace() throws IOException {
     ByteArrayOutputStream stream = new ByteArrayOutputStream();
     SequentialDiskWriter output =
-        new SequentialDiskWriter(Channels.newChannel(stream), new DiskLayout.Raw(2 * BLOCK));
+        new SequentialDiskWriter(Channels.newChannel(stream), new ExportFileLayout.Raw(2 * BLOCK));
     output.expect(
         new BlockSet(
             new SnapshotGeometry(2 * BLOCK, BLOCK, 2 * BLOCK),

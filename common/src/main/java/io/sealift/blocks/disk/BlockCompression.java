@@ -21,7 +21,10 @@ public final class BlockCompression {
     return (int) Zstd.compressBound(blockBytes);
   }
 
-  /** Compresses a block into {@code frame}, and returns the compressed length. The caller may use the result only if it is shorter than the block. */
+  /**
+   * Compresses a block into {@code frame}, and returns the compressed length. The caller may use
+   * the result only if it is shorter than the block.
+   */
   public static int compress(byte[] plain, int length, byte[] frame) {
     return (int) Zstd.compressByteArray(frame, 0, frame.length, plain, 0, length, LEVEL);
   }

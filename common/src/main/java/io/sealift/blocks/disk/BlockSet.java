@@ -13,7 +13,9 @@ public final class BlockSet {
   private final int segment;
   private final BitSet numbers;
 
-  /** Creates a set from a copy of these block numbers, which count from the start of the segment. */
+  /**
+   * Creates a set from a copy of these block numbers, which count from the start of the segment.
+   */
   public BlockSet(SnapshotGeometry geometry, int segment, BitSet numbers) {
     if (numbers.length() > geometry.blocksIn(segment)) {
       throw new IllegalArgumentException(

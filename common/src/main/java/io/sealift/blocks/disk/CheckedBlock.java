@@ -38,7 +38,9 @@ public final class CheckedBlock implements AutoCloseable {
   }
 
   /**
-   * Reads a block. Returns false unless it matches its hash; the buffer is then empty. A block of zeros is always rejected: digests omit such blocks, so accepting one would let the same disk have several digests.
+   * Reads a block. Returns false unless it matches its hash; the buffer is then empty. A block of
+   * zeros is always rejected: digests omit such blocks, so accepting one would let the same disk
+   * have several digests.
    *
    * @throws FailureException only if {@code source} throws it
    */

@@ -33,7 +33,8 @@ public interface Disk extends AutoCloseable {
   int read(int segment, int block, byte[] into) throws FailureException;
 
   /**
-   * Reads a block in its stored, possibly {@linkplain BlockCompression compressed} form into the start of the array, and returns its stored length.
+   * Reads a block in its stored, possibly {@linkplain BlockCompression compressed} form into the
+   * start of the array, and returns its stored length.
    *
    * @throws FailureException as {@link #read} does
    */
@@ -70,7 +71,8 @@ public interface Disk extends AutoCloseable {
   }
 
   /**
-   * Returns the wanted blocks for which this disk may have the same data at the same offset. The caller must still check each block against its hash.
+   * Returns the wanted blocks for which this disk may have the same data at the same offset. The
+   * caller must still check each block against its hash.
    *
    * @throws FailureException as {@link #read} does
    */

@@ -25,7 +25,10 @@ import java.util.Optional;
  * can check the {@link BlockHashes} of any segment. Immutable.
  */
 public final class DiskHashes {
-  /** The maximum length of the encoded list, in bytes. It is enough for an imported disk of 32 TiB in which every segment holds data. */
+  /**
+   * The maximum length of the encoded list, in bytes. It is enough for an imported disk of 32 TiB
+   * in which every segment holds data.
+   */
   public static final int MAX_BYTES = 10 << 20;
 
   private static final byte[] LABEL = "sealift disk 1\n".getBytes(StandardCharsets.US_ASCII);
@@ -141,8 +144,8 @@ public final class DiskHashes {
   }
 
   /**
-   * Returns the data blocks of each segment that differs from the same segment of the older disk. If the
-   * older disk has another size, all segments count as changed.
+   * Returns the data blocks of each segment that differs from the same segment of the older disk.
+   * If the older disk has another size, all segments count as changed.
    */
   public List<BlockSet> changedSince(DiskHashes older) {
     if (!geometry.equals(older.geometry)) {
@@ -165,7 +168,8 @@ public final class DiskHashes {
   }
 
   /**
-   * Whether the block hashes of one segment match this disk. False if the segment holds no data, or if the hashes come from a disk with another geometry.
+   * Whether the block hashes of one segment match this disk. False if the segment holds no data, or
+   * if the hashes come from a disk with another geometry.
    */
   public boolean contains(BlockHashes hashes) {
     return find(hashes.blocks().segment())

@@ -7,8 +7,9 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * A raw disk in a file. Holes of a sparse file are never read. To find blocks of zeros cheaply, it probes the first 4 KiB of a block, and reads the rest only if those are zeros. If the disk is larger than its file, the rest is
- * zeros. Thread-safe if the file is.
+ * A raw disk in a file. Holes of a sparse file are never read. To find blocks of zeros cheaply, it
+ * probes the first 4 KiB of a block, and reads the rest only if those are zeros. If the disk is
+ * larger than its file, the rest is zeros. Thread-safe if the file is.
  */
 public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) implements Disk {
   private static final int PROBE_BYTES = 4 << 10;
@@ -30,7 +31,10 @@ public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) impl
       return position;
     }
 
-    /** Returns the offset at which the next hole starts, given an offset that holds data. An implementation may return a larger offset, so that the hole is read like data. */
+    /**
+     * Returns the offset at which the next hole starts, given an offset that holds data. An
+     * implementation may return a larger offset, so that the hole is read like data.
+     */
     default long endOfData(long position) {
       return Long.MAX_VALUE;
     }

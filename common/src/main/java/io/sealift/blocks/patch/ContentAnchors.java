@@ -27,7 +27,10 @@ final class ContentAnchors {
 
   private static final long OFFSET_MASK = PageHasher.BYTES - 1;
 
-  /** The multiplier for Fibonacci hashing: 2^64 divided by the golden ratio. The upper bits of the product depend on all bits of the input. */
+  /**
+   * The multiplier for Fibonacci hashing: 2^64 divided by the golden ratio. The upper bits of the
+   * product depend on all bits of the input.
+   */
   static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
 
   private static final VarHandle LONGS =
@@ -61,7 +64,10 @@ final class ContentAnchors {
         | offset(anchor);
   }
 
-  /** Returns the anchor's lookup key. It omits the anchor's offset in the page, so that moved bytes keep the same key. */
+  /**
+   * Returns the anchor's lookup key. It omits the anchor's offset in the page, so that moved bytes
+   * keep the same key.
+   */
   static long key(long anchor) {
     return (anchor >>> Long.bitCount(OFFSET_MASK)) * MIXER;
   }

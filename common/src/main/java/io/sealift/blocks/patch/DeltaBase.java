@@ -3,7 +3,7 @@ package io.sealift.blocks.patch;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.Disk;
-import io.sealift.blocks.disk.LocalBlocks;
+import io.sealift.blocks.disk.LocalBlockSource;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import java.util.Arrays;
@@ -18,11 +18,13 @@ import org.slf4j.LoggerFactory;
  * again. Damaged data in the base counts as absent, so more is sent, and the result is the same.
  * Used by one thread at a time.
  */
-public final class DeltaBase implements LocalBlocks, AutoCloseable {
+public final class DeltaBase implements LocalBlockSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(DeltaBase.class);
   private static final long NOWHERE = -1;
 
-  /** How often the older version's disk is reopened, to check that its key has not been disabled. */
+  /**
+   * How often the older version's disk is reopened, to check that its key has not been disabled.
+   */
   private static final long ALLOWED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private record OpenDisk(Disk disk, Opener opener) {}
@@ -40,7 +42,8 @@ public final class DeltaBase implements LocalBlocks, AutoCloseable {
   private int heldLength;
 
   /**
-   * Opens the disk of an older version. It is called repeatedly, from any thread, to check that the disk may still be read.
+   * Opens the disk of an older version. It is called repeatedly, from any thread, to check that the
+   * disk may still be read.
    */
   @FunctionalInterface
   public interface Opener {
@@ -200,7 +203,8 @@ public final class DeltaBase implements LocalBlocks, AutoCloseable {
   }
 
   /**
-   * Reads bytes from any position of the disk. Returns the number of bytes read, which is less than {@code length} if the disk ends or a block is damaged.
+   * Reads bytes from any position of the disk. Returns the number of bytes read, which is less than
+   * {@code length} if the disk ends or a block is damaged.
    */
   int read(long position, byte[] into, int offset, int length) throws FailureException {
     int done = 0;

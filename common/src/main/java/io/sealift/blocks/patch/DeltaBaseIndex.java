@@ -15,7 +15,10 @@ import java.util.TreeSet;
  * whole block searchable, because files that were neighbours mostly stay neighbours. Immutable.
  */
 public final class DeltaBaseIndex {
-  /** If the index holds only a sample of the pages, a search also indexes every page of the blocks in which it found a match. This limits the total size of those blocks. */
+  /**
+   * If the index holds only a sample of the pages, a search also indexes every page of the blocks
+   * in which it found a match. This limits the total size of those blocks.
+   */
   private static final int MAX_NEAR_BYTES = 64 << 20;
 
   /**
@@ -30,7 +33,8 @@ public final class DeltaBaseIndex {
   private final boolean omitsPages;
 
   /**
-   * Builds the index from a fully filled table of fingerprints. The table must stay open while the index is used.
+   * Builds the index from a fully filled table of fingerprints. The table must stay open while the
+   * index is used.
    *
    * @param maxBytes the most memory for the index
    * @throws FailureException if the table's file is unreadable or altered, or {@code stop} ends the
@@ -84,8 +88,8 @@ public final class DeltaBaseIndex {
   }
 
   /**
-   * Looks up pages of the older version by fingerprint or anchor, for one group of new blocks. Page numbers count from the start of the disk. Confined to one
-   * thread.
+   * Looks up pages of the older version by fingerprint or anchor, for one group of new blocks. Page
+   * numbers count from the start of the disk. Confined to one thread.
    */
   final class Search {
     private final long[] cachedNumbers = new long[CACHED_BLOCKS];
@@ -97,7 +101,10 @@ public final class DeltaBaseIndex {
       Arrays.fill(cachedNumbers, -1);
     }
 
-    /** Returns the fingerprint of a page of the older version, or {@link PageHasher#NONE} if that version lacks the page. */
+    /**
+     * Returns the fingerprint of a page of the older version, or {@link PageHasher#NONE} if that
+     * version lacks the page.
+     */
     long fingerprint(long page) throws FailureException {
       return page < 0
           ? PageHasher.NONE
@@ -131,8 +138,8 @@ public final class DeltaBaseIndex {
     }
 
     /**
-     * If the index holds only a sample of the pages, also indexes every page of the blocks that contain the pages found so far. Returns
-     * false if the index was complete anyway.
+     * If the index holds only a sample of the pages, also indexes every page of the blocks that
+     * contain the pages found so far. Returns false if the index was complete anyway.
      */
     boolean widen(long[] found) throws FailureException {
       if (omitsPages) {

@@ -27,7 +27,8 @@ final class DeltaBaseReadBatch {
   }
 
   /**
-   * Queues the reads of the old bytes that form a patch window's zstd dictionary. Returns the array that {@link #run} will fill with them, after {@link #DICTIONARY_START} zeros.
+   * Queues the reads of the old bytes that form a patch window's zstd dictionary. Returns the array
+   * that {@link #run} will fill with them, after {@link #DICTIONARY_START} zeros.
    */
   byte[] addDictionary(PatchWindowHeader plan, PatchBuffers buffers) {
     byte[] dictionary = buffers.dictionary.zeros(DICTIONARY_START + plan.dictionaryBytes());

@@ -10,7 +10,10 @@ import java.util.stream.IntStream;
  * ContentAnchors}, so moved data also counts as similar. Safe for use by many threads.
  */
 public final class DiskSketchBuilder {
-  /** A page hasher with a fixed seed, because sketches made with different seeds could not be compared. */
+  /**
+   * A page hasher with a fixed seed, because sketches made with different seeds could not be
+   * compared.
+   */
   private static final PageHasher PUBLIC = new PageHasher(0);
 
   private final AtomicLongArray smallest = new AtomicLongArray(DiskSketch.SAMPLES);
@@ -21,7 +24,8 @@ public final class DiskSketchBuilder {
     for (int page = 0; page < PageHasher.count(length); page++) {
       if (!PageHasher.isZero(block, length, page)) {
         pages.incrementAndGet();
-        // The key's upper bits select a MinHash bucket, which keeps its smallest key. Keys are made negative, so that they always replace the 0 of an empty bucket.
+        // The key's upper bits select a MinHash bucket, which keeps its smallest key. Keys are made
+        // negative, so that they always replace the 0 of an empty bucket.
         long key = ContentAnchors.key(ContentAnchors.of(PUBLIC, block, length, page));
         int sample = (int) (((key >>> Integer.SIZE) * DiskSketch.SAMPLES) >>> Integer.SIZE);
         smallest.accumulateAndGet(sample, key | Long.MIN_VALUE, Math::min);

@@ -43,7 +43,10 @@ public final class FingerprintExchange implements AutoCloseable {
   /** The longest answer that a sender may ask for, in bytes. */
   public static final int MAX_ANSWER_BYTES = 1 << 20;
 
-  /** The maximum size of a request, and of a response that lists the older version's block checksums, in bytes. */
+  /**
+   * The maximum size of a request, and of a response that lists the older version's block
+   * checksums, in bytes.
+   */
   public static final int MAX_OUTLINE_BYTES = 64 << 10;
 
   static final byte OUTLINE = 'O';
@@ -196,12 +199,15 @@ public final class FingerprintExchange implements AutoCloseable {
     }
   }
 
-  /** The data blocks in one segment of the receiver's older version, with a 32-bit checksum of each block. */
+  /**
+   * The data blocks in one segment of the receiver's older version, with a 32-bit checksum of each
+   * block.
+   */
   private record SegmentChecksums(BlockSet blocks, IntBuffer marks) {}
 
   /**
-   * Parses the receiver's list of block checksums. Segments must ascend, so a receiver cannot make the sender read one segment
-   * repeatedly.
+   * Parses the receiver's list of block checksums. Segments must ascend, so a receiver cannot make
+   * the sender read one segment repeatedly.
    */
   private List<SegmentChecksums> readOutline(ByteBuffer in, SnapshotGeometry older)
       throws MessageFormatException {
@@ -240,8 +246,8 @@ public final class FingerprintExchange implements AutoCloseable {
   }
 
   /**
-   * Records the replaced and the equal blocks of a segment. The amount of replaced blocks that is recorded has a limit, so a
-   * receiver cannot exhaust the memory by claiming a large disk.
+   * Records the replaced and the equal blocks of a segment. The amount of replaced blocks that is
+   * recorded has a limit, so a receiver cannot exhaust the memory by claiming a large disk.
    */
   private void note(BlockSet replaced, BlockSet equal) {
     if (!replaced.isEmpty()

@@ -19,12 +19,15 @@ import java.util.Optional;
  */
 public final class FingerprintResponder {
   /**
-   * The total size of all responses is limited to about the older version's data size divided by this number. An honest sender needs 1/256
-   * of the data size, even with the smallest blocks.
+   * The total size of all responses is limited to about the older version's data size divided by
+   * this number. An honest sender needs 1/256 of the data size, even with the smallest blocks.
    */
   private static final int DATA_PER_ANSWER_BYTE = 128;
 
-  /** Each response counts as at least this many bytes against the limit for all responses, so that a sender cannot repeat tiny requests endlessly. */
+  /**
+   * Each response counts as at least this many bytes against the limit for all responses, so that a
+   * sender cannot repeat tiny requests endlessly.
+   */
   private static final int LEAST_BYTES = 4096;
 
   private final DeltaBase older;
@@ -35,7 +38,9 @@ public final class FingerprintResponder {
 
   /**
    * Creates a responder for one fingerprint exchange.
- * @param reuse with {@code ANY_BYTES}, responses contain each page's anchor as well as its fingerprint
+   *
+   * @param reuse with {@code ANY_BYTES}, responses contain each page's anchor as well as its
+   *     fingerprint
    */
   public FingerprintResponder(
       DeltaBase older, PageHasher pages, ReuseGranularity reuse, StopSignal stop) {

@@ -43,7 +43,8 @@ public final class FingerprintTable implements AutoCloseable {
   private final int printBytes;
 
   /**
-   * For each segment, the blocks that have fingerprints in the encrypted file. No block's entry is written twice, because the block number is the encryption nonce.
+   * For each segment, the blocks that have fingerprints in the encrypted file. No block's entry is
+   * written twice, because the block number is the encryption nonce.
    */
   private final NavigableMap<Integer, BitSet> known = new TreeMap<>();
 

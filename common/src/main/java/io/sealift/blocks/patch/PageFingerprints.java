@@ -4,7 +4,8 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 
 /**
- * Encodes the page fingerprints of one block as bytes, for storing and sending. If a patch may also reuse parts of pages, the pages' {@link ContentAnchors} follow the fingerprints.
+ * Encodes the page fingerprints of one block as bytes, for storing and sending. If a patch may also
+ * reuse parts of pages, the pages' {@link ContentAnchors} follow the fingerprints.
  */
 final class PageFingerprints {
   private PageFingerprints() {}

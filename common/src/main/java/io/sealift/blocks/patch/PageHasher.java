@@ -54,7 +54,9 @@ public final class PageHasher {
   }
 
   /**
-   * Returns the fingerprint of the {@value #BYTES} bytes at {@code offset}, which need not be page-aligned. Returns {@link #NONE} if they are all zero, or not within the array's first {@code length} bytes.
+   * Returns the fingerprint of the {@value #BYTES} bytes at {@code offset}, which need not be
+   * page-aligned. Returns {@link #NONE} if they are all zero, or not within the array's first
+   * {@code length} bytes.
    */
   long fingerprint(byte[] plain, int length, int offset) {
     if (offset < 0

@@ -72,7 +72,8 @@ final class PageIndex {
 
   /** Returns the slot that holds this key, or the free slot for it, or -1 after too many probes. */
   private int place(long mixed) {
-    // The upper 32 bits of the hashed key select the first slot to probe. Entries store only the lowest 3 bytes of the hashed key, so only those are compared.
+    // The upper 32 bits of the hashed key select the first slot to probe. Entries store only the
+    // lowest 3 bytes of the hashed key, so only those are compared.
     long wanted = (mixed << Integer.SIZE) & ENTRY_MASK;
     int place = (int) (((mixed >>> Integer.SIZE) * places) >>> Integer.SIZE);
     for (int tries = 0; tries < MAX_TRIES; tries++) {

@@ -130,7 +130,8 @@ final class PageMatcher {
   }
 
   /**
-   * Adds the patch instructions for a run of new pages that have no exact match. Anchors find old pages at unaligned offsets in the run; all other bytes are sent as new.
+   * Adds the patch instructions for a run of new pages that have no exact match. Anchors find old
+   * pages at unaligned offsets in the run; all other bytes are sent as new.
    */
   private void addGap(int firstPage, int endPage) throws FailureException {
     int done = firstPage * PageHasher.BYTES;
@@ -164,7 +165,8 @@ final class PageMatcher {
   }
 
   /**
-   * Whether the 4 KiB at this offset of the new data match the older version's page at the disk offset {@code offset + shift}.
+   * Whether the 4 KiB at this offset of the new data match the older version's page at the disk
+   * offset {@code offset + shift}.
    */
   private boolean isOldPage(int offset, long shift) throws FailureException {
     long fingerprint = older.pages().fingerprint(plain, length, offset);

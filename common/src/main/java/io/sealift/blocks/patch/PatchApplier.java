@@ -16,7 +16,8 @@ import java.nio.ByteBuffer;
  */
 public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal stop) {
   /**
-   * Reconstructs the blocks of a patch window. Returns an array that belongs to {@code buffers}, with the blocks concatenated at its start.
+   * Reconstructs the blocks of a patch window. Returns an array that belongs to {@code buffers},
+   * with the blocks concatenated at its start.
    *
    * @throws MessageFormatException if the window is malformed, exceeds a limit, or uses more of the
    *     older version than its sender may

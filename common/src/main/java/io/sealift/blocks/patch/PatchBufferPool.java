@@ -38,7 +38,9 @@ public final class PatchBufferPool {
   }
 
   /**
-   * Returns the handle through which one transfer borrows buffers from this pool. If {@code stop} reports that the transfer hung and was abandoned, its buffers no longer count against the pool's limit.
+   * Returns the handle through which one transfer borrows buffers from this pool. If {@code stop}
+   * reports that the transfer hung and was abandoned, its buffers no longer count against the
+   * pool's limit.
    */
   public PatchBuffers.Lender lenderFor(StopSignal stop) {
     return work -> {
@@ -54,7 +56,8 @@ public final class PatchBufferPool {
   private PatchBuffers borrow(StopSignal stop) throws FailureException {
     enqueue();
     try {
-      // Check the stop signal without holding the pool's lock, because the check may send a keep-alive over the network.
+      // Check the stop signal without holding the pool's lock, because the check may send a
+      // keep-alive over the network.
       for (Optional<PatchBuffers> got = poll(stop); ; got = poll(stop)) {
         if (got.isPresent()) {
           return got.get();

@@ -10,7 +10,8 @@ import java.util.List;
  */
 public final class PatchBuffers {
   /**
-   * The maximum total size of the four buffers with the default block size, in bytes. They hold the plain blocks, the zstd dictionary, and the new bytes before and after compression.
+   * The maximum total size of the four buffers with the default block size, in bytes. They hold the
+   * plain blocks, the zstd dictionary, and the new bytes before and after compression.
    */
   public static final int MAX_BYTES =
       PatchWindow.MAX_PLAIN_BYTES + PatchWindow.MAX_DICTIONARY_BYTES + (9 << 19);

@@ -19,14 +19,16 @@ import java.util.stream.LongStream;
  * Makes the patch windows for changed blocks of a disk. The same blocks and the same older version
  * always give the same windows. Confined to one thread, like its disks.
  *
- * @param pages the index of the older version's pages; empty without an older version. The windows are then only compressed
+ * @param pages the index of the older version's pages; empty without an older version. The windows
+ *     are then only compressed
  * @param bytes the older version, if the sender has it. Its similar pages then serve as zstd's
  *     dictionary, so a file that has changed a little costs little
  */
 public record PatchEncoder(
     Disk newer, Optional<DeltaBaseIndex> pages, DeltaBase bytes, StopSignal stop) {
   /**
-   * When an old page resembles a new one, this many old pages before and after it also go into the zstd dictionary, because edits shift a file's bytes by a few pages.
+   * When an old page resembles a new one, this many old pages before and after it also go into the
+   * zstd dictionary, because edits shift a file's bytes by a few pages.
    */
   private static final int AROUND = 8;
 
@@ -140,7 +142,10 @@ public record PatchEncoder(
         .toArray();
   }
 
-  /** Removes and returns the first patch instructions of the queue that together produce this many bytes. Splits the last instruction if necessary. */
+  /**
+   * Removes and returns the first patch instructions of the queue that together produce this many
+   * bytes. Splits the last instruction if necessary.
+   */
   private static List<PatchInstruction> take(Deque<PatchInstruction> steps, int bytes) {
     List<PatchInstruction> taken = new ArrayList<>();
     for (int left = bytes; left > 0; ) {
@@ -165,7 +170,8 @@ public record PatchEncoder(
       if (steps.get(i).from() != PatchInstruction.NEW) {
         continue;
       }
-      // Add the old pages that adjoin the ranges copied before and after these new bytes. Changes are rarely page-aligned, so those pages probably match in part.
+      // Add the old pages that adjoin the ranges copied before and after these new bytes. Changes
+      // are rarely page-aligned, so those pages probably match in part.
       if (i > 0 && steps.get(i - 1).isCopy()) {
         near.add((steps.get(i - 1).from() + steps.get(i - 1).length()) / PageHasher.BYTES);
       }

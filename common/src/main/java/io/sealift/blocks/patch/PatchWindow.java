@@ -17,7 +17,10 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
   /** The most plain bytes in the blocks of a patch window: 16 usual blocks. */
   public static final int MAX_PLAIN_BYTES = 8 << 20;
 
-  /** The maximum number of bytes of the older version that a patch window may use as its zstd dictionary. */
+  /**
+   * The maximum number of bytes of the older version that a patch window may use as its zstd
+   * dictionary.
+   */
   static final int MAX_DICTIONARY_BYTES = 6 << 20;
 
   /**

@@ -38,7 +38,10 @@ final class PatchWindowBuilder {
   private final List<PatchInstruction> steps = new ArrayList<>();
   private final NavigableSet<Long> dictionary = new TreeSet<>();
 
-  /** The ranges of the encoder's input buffer that were not found in the older version, and so must be sent. */
+  /**
+   * The ranges of the encoder's input buffer that were not found in the older version, and so must
+   * be sent.
+   */
   private final List<PatchInstruction> fresh = new ArrayList<>();
 
   private int newBytes;
@@ -51,7 +54,10 @@ final class PatchWindowBuilder {
    */
   record Block(int number, int start, List<PatchInstruction> steps, Set<Long> near) {}
 
-  /** Whether the block can be added without exceeding the patch window's size limits. An empty window accepts any block. */
+  /**
+   * Whether the block can be added without exceeding the patch window's size limits. An empty
+   * window accepts any block.
+   */
   boolean hasRoomFor(Block block, SnapshotGeometry geometry) {
     long morePages = block.near().stream().filter(page -> !dictionary.contains(page)).count();
     return blocks.isEmpty()

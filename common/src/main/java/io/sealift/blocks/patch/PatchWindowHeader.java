@@ -44,7 +44,10 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
     return dictionary.stream().mapToInt(PatchInstruction::length).sum();
   }
 
-  /** Encodes a whole patch window: this header, the first {@code length} bytes of the zstd frame, and padding. */
+  /**
+   * Encodes a whole patch window: this header, the first {@code length} bytes of the zstd frame,
+   * and padding.
+   */
   byte[] encode(byte[] frame, int length) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     write(out, dictionary.size());
@@ -79,9 +82,9 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
   }
 
   /**
-   * Parses the header of a patch window for these blocks, and sets the buffer's position and limit to the zstd frame.
-   * Refuses headers with which a hostile sender could exhaust memory or time, or probe the older
-   * version more finely than {@code reuse} allows.
+   * Parses the header of a patch window for these blocks, and sets the buffer's position and limit
+   * to the zstd frame. Refuses headers with which a hostile sender could exhaust memory or time, or
+   * probe the older version more finely than {@code reuse} allows.
    */
   static PatchWindowHeader decode(ByteBuffer in, BlockSet blocks, ReuseGranularity reuse)
       throws MessageFormatException {
@@ -140,7 +143,9 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
   }
 
   /**
-   * Whether the patch window copies only whole, aligned pages, and has no zstd dictionary. The destination must be aligned too: by splitting an old page across two blocks, a hostile sender could guess its content piece by piece.
+   * Whether the patch window copies only whole, aligned pages, and has no zstd dictionary. The
+   * destination must be aligned too: by splitting an old page across two blocks, a hostile sender
+   * could guess its content piece by piece.
    */
   private boolean usesWholePages() {
     int at = 0;

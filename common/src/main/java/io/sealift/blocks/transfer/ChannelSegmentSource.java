@@ -89,7 +89,8 @@ public final class ChannelSegmentSource implements SegmentSource {
   }
 
   /**
-   * Answers the sender's requests for fingerprints until its next patch window arrives. Empty after the last one.
+   * Answers the sender's requests for fingerprints until its next patch window arrives. Empty after
+   * the last one.
    */
   private Optional<PatchWindow> nextUnit(FingerprintResponder answers)
       throws FailureException, MessageFormatException {
@@ -127,9 +128,10 @@ public final class ChannelSegmentSource implements SegmentSource {
   }
 
   @Override
-  public LinkSpeed.Sample fetch(BlockSet wanted, BlockConsumer arrivals) throws FailureException {
+  public LinkSpeedEstimator.Sample fetch(BlockSet wanted, BlockConsumer arrivals)
+      throws FailureException {
     channel.send(Kind.WANT_BLOCKS, wanted.bitmap().getBytes(StandardCharsets.US_ASCII));
-    LinkSpeed.Sample all = LinkSpeed.Sample.NONE;
+    LinkSpeedEstimator.Sample all = LinkSpeedEstimator.Sample.NONE;
     for (int block : wanted.numbers()) {
       all =
           all.plus(
@@ -142,7 +144,9 @@ public final class ChannelSegmentSource implements SegmentSource {
   }
 
   /**
-   * Wraps the reader so that a block's transferred bytes are counted before the block is written. The order matters, because the writer saves the count with the block, for an attempt that resumes the transfer.
+   * Wraps the reader so that a block's transferred bytes are counted before the block is written.
+   * The order matters, because the writer saves the count with the block, for an attempt that
+   * resumes the transfer.
    */
   private CheckedBlock.FrameReader counted(CheckedBlock.FrameReader frame) {
     return into -> {

@@ -43,7 +43,10 @@ public final class SealedChannel implements AutoCloseable {
   /** How long the other side may work between two messages. */
   private static final Duration MAX_WORK = Duration.ofMinutes(15);
 
-  /** Reads and writes the raw bytes of the underlying connection. Each call fails if the connection is broken or silent. */
+  /**
+   * Reads and writes the raw bytes of the underlying connection. Each call fails if the connection
+   * is broken or silent.
+   */
   public interface ByteTransport {
     /**
      * Sends the buffer up to its position. The caller must not change the buffer until the next
@@ -62,7 +65,8 @@ public final class SealedChannel implements AutoCloseable {
     void read(byte[] into, int length, StopSignal waiting) throws FailureException;
 
     /**
-     * Whether the peer has sent bytes that are not read yet, such as a refusal of the transfer. Never blocks.
+     * Whether the peer has sent bytes that are not read yet, such as a refusal of the transfer.
+     * Never blocks.
      *
      * @throws FailureException if the connection is broken
      */
@@ -179,7 +183,8 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   /**
-   * Tells the sender how many plain bytes of the segment are stored, and need not be sent again after an interruption.
+   * Tells the sender how many plain bytes of the segment are stored, and need not be sent again
+   * after an interruption.
    *
    * @throws FailureException if the connection breaks or times out
    */
@@ -226,8 +231,8 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   /** Receives this block, which has {@code length} plain bytes. */
-  LinkSpeed.Sample receiveBlock(int block, int length, SegmentSource.BlockConsumer arrivals)
-      throws FailureException {
+  LinkSpeedEstimator.Sample receiveBlock(
+      int block, int length, SegmentSource.BlockConsumer arrivals) throws FailureException {
     Frame frame = next(length);
     if (frame.kind() != Kind.BLOCK || frame.length() > length) {
       throw altered();
@@ -238,7 +243,7 @@ public final class SealedChannel implements AutoCloseable {
           open(frame, block, into);
           return frame.length();
         });
-    return new LinkSpeed.Sample(frame.length(), frame.nanos());
+    return new LinkSpeedEstimator.Sample(frame.length(), frame.nanos());
   }
 
   /** Throws if the receiver has refused the transfer. A sender calls this between two blocks. */
@@ -276,7 +281,10 @@ public final class SealedChannel implements AutoCloseable {
     }
   }
 
-  /** Consumes a keep-alive or progress message, and returns true. Throws if the message is a refusal, and returns false for all other kinds. */
+  /**
+   * Consumes a keep-alive or progress message, and returns true. Throws if the message is a
+   * refusal, and returns false for all other kinds.
+   */
   private boolean isWait(Frame frame) throws FailureException {
     if (frame.kind() != Kind.WAIT && frame.kind() != Kind.STORED && frame.kind() != Kind.REFUSAL) {
       return false;
@@ -339,7 +347,10 @@ public final class SealedChannel implements AutoCloseable {
     }
   }
 
-  /** Returns a stop signal for long work between two messages. Checking it also sends keep-alives, so that the peer does not time out. */
+  /**
+   * Returns a stop signal for long work between two messages. Checking it also sends keep-alives,
+   * so that the peer does not time out.
+   */
   public StopSignal whileWorking() {
     return () -> {
       stop.check();

@@ -3,7 +3,7 @@ package io.sealift.blocks.transfer;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
-import io.sealift.blocks.disk.LocalBlocks;
+import io.sealift.blocks.disk.LocalBlockSource;
 import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.patch.PatchApplier;
 import io.sealift.blocks.patch.PatchBuffers;
@@ -79,7 +79,7 @@ public final class SegmentReceiver {
    * @throws FailureException if the writer fails, the work is stopped, or the store or key service
    *     has an outage; a block that does not match is no failure
    */
-  public synchronized void take(LocalBlocks local) throws FailureException {
+  public synchronized void take(LocalBlockSource local) throws FailureException {
     for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
       stop.check();
       // Hash the block itself, and do not trust the stored hash. Other regions have the older
@@ -97,12 +97,13 @@ public final class SegmentReceiver {
    *     link
    * @throws FailureException as {@link SegmentSource#fetch} does, while the link is measured
    */
-  public boolean wantsPatch(SegmentSource source, LinkSpeed link, LinkSpeed.SendMode way)
+  public boolean wantsPatch(
+      SegmentSource source, LinkSpeedEstimator link, LinkSpeedEstimator.SendMode way)
       throws FailureException {
-    boolean isSlow = way != LinkSpeed.SendMode.UNCHANGED;
-    if (way == LinkSpeed.SendMode.UNKNOWN) {
+    boolean isSlow = way != LinkSpeedEstimator.SendMode.UNCHANGED;
+    if (way == LinkSpeedEstimator.SendMode.UNKNOWN) {
       for (int i = 0; i < MEASUREMENTS && isSlow; i++) {
-        Optional<LinkSpeed.Sample> sample = measure(source);
+        Optional<LinkSpeedEstimator.Sample> sample = measure(source);
         if (sample.isEmpty()) {
           return false;
         }
@@ -114,15 +115,18 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Measures the link's speed by fetching missing blocks. Continues until about one block size has been transferred, because a highly compressed block is too small to time, or until the link is clearly slow. Empty if too few blocks are missing for a measurement.
+   * Measures the link's speed by fetching missing blocks. Continues until about one block size has
+   * been transferred, because a highly compressed block is too small to time, or until the link is
+   * clearly slow. Empty if too few blocks are missing for a measurement.
    */
-  private Optional<LinkSpeed.Sample> measure(SegmentSource source) throws FailureException {
+  private Optional<LinkSpeedEstimator.Sample> measure(SegmentSource source)
+      throws FailureException {
     long blockBytes = blocks.geometry().blockSizeBytes();
-    LinkSpeed.Sample sample = LinkSpeed.Sample.NONE;
+    LinkSpeedEstimator.Sample sample = LinkSpeedEstimator.Sample.NONE;
     for (long bytes = blockBytes; !missing().isEmpty(); bytes *= 2) {
       sample = sample.plus(source.fetch(missing().first(bytes), this::accept));
       if (sample.bytes() >= blockBytes * 3 / 4
-          || new LinkSpeed.Sample(blockBytes, sample.nanos()).isSlow()) {
+          || new LinkSpeedEstimator.Sample(blockBytes, sample.nanos()).isSlow()) {
         return Optional.of(sample);
       }
     }
@@ -130,8 +134,8 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Applies a patch window, and writes the resulting blocks that are still missing and match their hashes. Returns whether none of its
-   * blocks is missing now.
+   * Applies a patch window, and writes the resulting blocks that are still missing and match their
+   * hashes. Returns whether none of its blocks is missing now.
    *
    * @throws FailureException if the writer fails, the work is stopped, or the store or key service
    *     has an outage; a block that does not match is no failure

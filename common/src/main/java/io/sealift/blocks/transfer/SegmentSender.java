@@ -13,16 +13,22 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Sends one segment of a disk, by answering the requests of the receiver's {@link ChannelSegmentSource}. Confined to one thread.
+ * Sends one segment of a disk, by answering the requests of the receiver's {@link
+ * ChannelSegmentSource}. Confined to one thread.
  *
  * @param hashes of the blocks of the segment that hold data. There is at least one
  * @param patch encodes patches; empty if this sender sends only whole blocks
  */
 public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchSender> patch) {
-  /** How often a receiver may request each block: once in a patch, and once more as a whole block. */
+  /**
+   * How often a receiver may request each block: once in a patch, and once more as a whole block.
+   */
   private static final int MAX_READS = 2;
 
-  /** Counts the bytes of the blocks and patches that a sender sends, and of the fingerprints that it receives. */
+  /**
+   * Counts the bytes of the blocks and patches that a sender sends, and of the fingerprints that it
+   * receives.
+   */
   @FunctionalInterface
   public interface Meter {
     void transferred(long bytes);

@@ -17,7 +17,7 @@ public interface SegmentSource {
    * @throws FailureException if the connection fails, the sender refuses, or {@code arrivals}
    *     rejects a block
    */
-  LinkSpeed.Sample fetch(BlockSet blocks, BlockConsumer arrivals) throws FailureException;
+  LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer arrivals) throws FailureException;
 
   /** Takes blocks that have arrived. */
   @FunctionalInterface

@@ -44,7 +44,10 @@ public final class UploadPatchSender implements AutoCloseable {
     this.indexBytes = indexBytes;
   }
 
-  /** Sends the patch windows for these blocks, and then an empty message that marks the end of the patch. */
+  /**
+   * Sends the patch windows for these blocks, and then an empty message that marks the end of the
+   * patch.
+   */
   void send(Disk disk, BlockSet wanted, SealedChannel channel, SegmentSender.Meter meter)
       throws FailureException, MessageFormatException {
     StopSignal working = channel.whileWorking();

@@ -3,7 +3,7 @@ package io.sealift.model.digest;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sealift.model.Hex;
-import io.sealift.model.release.NewerFormatPrefix;
+import io.sealift.model.release.NewerFormatDetector;
 import java.util.HexFormat;
 
 /**
@@ -18,7 +18,7 @@ public record DiskDigest(@JsonValue String value) {
   @JsonCreator
   public DiskDigest {
     if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) {
-      NewerFormatPrefix.refuse(value, PREFIX);
+      NewerFormatDetector.refuse(value, PREFIX);
       throw new IllegalArgumentException(
           "must be %s and 64 lower-case hexadecimal digits".formatted(PREFIX));
     }

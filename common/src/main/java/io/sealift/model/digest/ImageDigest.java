@@ -3,7 +3,7 @@ package io.sealift.model.digest;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sealift.model.Hex;
-import io.sealift.model.release.NewerFormatPrefix;
+import io.sealift.model.release.NewerFormatDetector;
 import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -23,7 +23,7 @@ public record ImageDigest(@JsonValue String value) {
   @JsonCreator
   public ImageDigest {
     if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) {
-      NewerFormatPrefix.refuse(value, PREFIX);
+      NewerFormatDetector.refuse(value, PREFIX);
       throw new IllegalArgumentException(
           "must be %s and 64 lower-case hexadecimal digits".formatted(PREFIX));
     }

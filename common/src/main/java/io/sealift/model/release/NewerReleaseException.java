@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Thrown when only a newer release of Sealift can use a message or a file. This is no damage and no attack, so nothing may
- * repair, replace or delete the data. The exception's text is meant to be appended to the name of the data: "needs Sealift 0.2.0,
- * not 0.1.0".
+ * Thrown when only a newer release of Sealift can use a message or a file. This is no damage and no
+ * attack, so nothing may repair, replace or delete the data. The exception's text is meant to be
+ * appended to the name of the data: "needs Sealift 0.2.0, not 0.1.0".
  */
 public final class NewerReleaseException extends IOException {
   /** An agent's HTTP status if one of the two sides needs a newer release. */
@@ -16,8 +16,12 @@ public final class NewerReleaseException extends IOException {
 
   private final transient Optional<ReleaseNumber> needed;
 
-  /** Creates the exception.
- * @param needed the oldest Sealift release that can read the data; empty if the data does not state it */
+  /**
+   * Creates the exception.
+   *
+   * @param needed the oldest Sealift release that can read the data; empty if the data does not
+   *     state it
+   */
   public NewerReleaseException(Optional<ReleaseNumber> needed) {
     super(
         needed.map("needs Sealift %s, not "::formatted).orElse("needs a newer Sealift than ")

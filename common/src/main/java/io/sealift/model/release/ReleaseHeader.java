@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The HTTP header in which clients and servers name their release, so that a later release can send
  * only what its peer reads. A server answers with it only if the request has it, which keeps the
- * release out of the lists of port scanners. Anybody can claim any release, so the header may affect the wording of an error, but never whether a request is accepted.
+ * release out of the lists of port scanners. Anybody can claim any release, so the header may
+ * affect the wording of an error, but never whether a request is accepted.
  */
 public final class ReleaseHeader {
   public static final String NAME = "sealift-release";
@@ -29,7 +30,10 @@ public final class ReleaseHeader {
         .filter(peer -> peer.isNewerThan(ProgramRelease.CURRENT.version()));
   }
 
-  /** Returns a hint to upgrade the server, for appending to an error message. Empty unless the header's value shows that the client runs a newer release. */
+  /**
+   * Returns a hint to upgrade the server, for appending to an error message. Empty unless the
+   * header's value shows that the client runs a newer release.
+   */
   public static Optional<String> advice(String server, @Nullable String value) {
     return newer(value)
         .map(

@@ -21,7 +21,10 @@ public record DialedConnection(
     return (X509Certificate) ((SSLSocket) socket).getSession().getPeerCertificates()[0];
   }
 
-  /** Closes the TCP connection without waiting for the server. This also ends the reads and writes of other threads. */
+  /**
+   * Closes the TCP connection without waiting for the server. This also ends the reads and writes
+   * of other threads.
+   */
   @Override
   public void close() {
     close(channel);

@@ -21,7 +21,9 @@ import javax.net.ssl.SSLSocketFactory;
  * Opens connections to one server, on the first of its routes that works. If all fail, the failure
  * is that of the server's first address, which the user knows. Safe for use by many threads.
  *
- * <p>The same private IP address can belong to different machines in different networks. So connect to a server with several endpoints by TLS first, and then reach its plain ports on the verified route with {@link DialRoute#toPort}.
+ * <p>The same private IP address can belong to different machines in different networks. So connect
+ * to a server with several endpoints by TLS first, and then reach its plain ports on the verified
+ * route with {@link DialRoute#toPort}.
  */
 public record Dialer(List<DialRoute> ways) {
   private static final int MAX_REMEMBERED = 1024;
@@ -124,9 +126,10 @@ public record Dialer(List<DialRoute> ways) {
   }
 
   /**
-   * Connects with TLS. An address is chosen only after its handshake succeeds, so a wrong machine at one address gets no request, and the other addresses are still tried.
- * @param reach the TCP connect timeout for each address
+   * Connects with TLS. An address is chosen only after its handshake succeeds, so a wrong machine
+   * at one address gets no request, and the other addresses are still tried.
    *
+   * @param reach the TCP connect timeout for each address
    * @param timeout for each read, also after the handshake
    * @throws IOException if no route completes the handshake
    */

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 
 /** The addresses at which other machines may reach this one. Sends nothing. */
 public final class MachineAddresses {
-  /** Matches the interfaces of local container and VM networks. They are skipped, because their guests can also reach the machine's other addresses. */
+  /**
+   * Matches the interfaces of local container and VM networks. They are skipped, because their
+   * guests can also reach the machine's other addresses.
+   */
   private static final Pattern INNER =
       Pattern.compile(
           "(docker|virbr|lxcbr|lxdbr|incusbr|podman|cni|flannel|cali|kube-).*|br-[0-9a-f]{12}");
@@ -42,7 +45,8 @@ public final class MachineAddresses {
   }
 
   /**
-   * Returns an interface's addresses that are worth advertising. IPv6 addresses are included only if it has no IPv4 address, because they are long and change daily.
+   * Returns an interface's addresses that are worth advertising. IPv6 addresses are included only
+   * if it has no IPv4 address, because they are long and change daily.
    */
   static List<String> usable(String interfaceName, List<InetAddress> addresses) {
     List<InetAddress> outer = addresses.stream().filter(OtherAddresses::isUsable).toList();

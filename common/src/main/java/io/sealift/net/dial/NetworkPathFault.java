@@ -3,7 +3,8 @@ package io.sealift.net.dial;
 /**
  * Why a port of Sealift cannot be used from this machine.
  *
- * @param finding the part of the error message after {@code cannot reach ADDRESS: }; any text from the remote side is quoted
+ * @param finding the part of the error message after {@code cannot reach ADDRESS: }; any text from
+ *     the remote side is quoted
  */
 public record NetworkPathFault(Cause cause, String finding) {
 
@@ -31,14 +32,18 @@ public record NetworkPathFault(Cause cause, String finding) {
     return cause.remedy;
   }
 
-  /** Whether an ordinary connection error would misreport this network fault as a server failure. */
+  /**
+   * Whether an ordinary connection error would misreport this network fault as a server failure.
+   */
   public boolean isHidden() {
     return cause == Cause.OTHER_MACHINE
         || cause == Cause.ONLY_OTHER_IP_VERSION
         || cause == Cause.LARGE_PACKETS_LOST;
   }
 
-  /** Whether the TCP connection was accepted, possibly by the right server, but no response came. */
+  /**
+   * Whether the TCP connection was accepted, possibly by the right server, but no response came.
+   */
   public boolean isUnanswered() {
     return cause == Cause.SILENT || cause == Cause.NOT_ADMITTED;
   }

@@ -53,7 +53,10 @@ public record NetworkPathProbe(
   /** Matches host names. TLS allows a name in SNI, but no IP address. */
   private static final Pattern NAME = Pattern.compile("(?=.*[A-Za-z])[\\w.-]+");
 
-  /** A port that no real server uses. If a connection to it succeeds, a device on the path is assumed to accept connections on every port. */
+  /**
+   * A port that no real server uses. If a connection to it succeeds, a device on the path is
+   * assumed to accept connections on every port.
+   */
   private static final int UNUSED_PORT = 4;
 
   /** A connection ends after this many timeouts, even if bytes still trickle in. */

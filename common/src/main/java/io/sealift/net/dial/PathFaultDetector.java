@@ -11,8 +11,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Diagnoses network faults that look like a server failure, such as lost large packets or a wrong machine at the address. A result is
- * cached, because many workers fail together, and then retry. Thread-safe.
+ * Diagnoses network faults that look like a server failure, such as lost large packets or a wrong
+ * machine at the address. A result is cached, because many workers fail together, and then retry.
+ * Thread-safe.
  */
 public final class PathFaultDetector {
   private static final long KEPT_NANOS = Duration.ofSeconds(30).toNanos();

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The kinds of port that Sealift listens on. Each kind has a harmless probe request with a response of several packets, which tests the network path. */
+/**
+ * The kinds of port that Sealift listens on. Each kind has a harmless probe request with a response
+ * of several packets, which tests the network path.
+ */
 public enum PortKind {
   API,
   KAFKA,

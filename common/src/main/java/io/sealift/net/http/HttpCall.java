@@ -6,7 +6,7 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.HttpProxy;
 import io.sealift.net.dial.Urls;
-import io.sealift.net.http.OkHttpSockets.Blocking;
+import io.sealift.net.http.DialerSocketFactory.Blocking;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class HttpCall implements AutoCloseable {
   private boolean hasDeadlines = true;
   private volatile boolean isCancelled;
   private volatile @Nullable Call call;
-  private @Nullable DialedSocket socket;
+  private @Nullable OkHttpSocketAdapter socket;
   private @Nullable Response response;
 
   /**
@@ -209,7 +209,7 @@ public final class HttpCall implements AutoCloseable {
 
   private void execute(Request request) throws IOException {
     OkHttpClient.Builder client =
-        OkHttpSockets.client(target, () -> within(connectLimit.orElse(timeout), this::dial))
+        DialerSocketFactory.client(target, () -> within(connectLimit.orElse(timeout), this::dial))
             .addNetworkInterceptor(chain -> within(timeout, () -> exchange(chain)));
     try {
       execute(client, request);
@@ -240,7 +240,7 @@ public final class HttpCall implements AutoCloseable {
 
   /** Sends the request on the connection that OkHttp has chosen, and stores the response. */
   private Response exchange(Interceptor.Chain chain) throws IOException {
-    DialedSocket chosen = (DialedSocket) requireNonNull(chain.connection()).socket();
+    OkHttpSocketAdapter chosen = (OkHttpSocketAdapter) requireNonNull(chain.connection()).socket();
     socket = chosen;
     chosen.startRequest();
     chosen.setSoTimeout(Math.toIntExact(timeout.toMillis()));
@@ -255,7 +255,9 @@ public final class HttpCall implements AutoCloseable {
     }
   }
 
-  /** Rejects a response with an ambiguous body length, where OkHttp would guess and may be wrong. */
+  /**
+   * Rejects a response with an ambiguous body length, where OkHttp would guess and may be wrong.
+   */
   private static void requireClearFraming(Response head) throws IOException {
     Set<String> encodings = Set.copyOf(head.headers("Transfer-Encoding"));
     if (encodings.size() > 1 || Set.copyOf(head.headers("Content-Length")).size() > 1) {
@@ -305,7 +307,7 @@ public final class HttpCall implements AutoCloseable {
   }
 
   private int readSome(byte[] into, int offset) throws IOException {
-    DialedSocket source = requireNonNull(socket);
+    OkHttpSocketAdapter source = requireNonNull(socket);
     source.resetFramingLimit();
     try {
       return requireNonNull(response).body().source().read(into, offset, into.length - offset);
@@ -314,7 +316,10 @@ public final class HttpCall implements AutoCloseable {
     }
   }
 
-  /** Runs a step with a deadline. The socket's read timeout does not limit writes, or a response that arrives byte by byte. */
+  /**
+   * Runs a step with a deadline. The socket's read timeout does not limit writes, or a response
+   * that arrives byte by byte.
+   */
   private <T> T within(Duration limit, Blocking<T> step) throws IOException {
     if (!hasDeadlines) {
       return step.run();
@@ -349,7 +354,9 @@ public final class HttpCall implements AutoCloseable {
         "nothing has moved for " + (seconds > 0 ? time : timeout.toMillis() + " ms"), cause);
   }
 
-  /** Returns the I/O failure, or throws if its real cause is an interrupt that closed the socket. */
+  /**
+   * Returns the I/O failure, or throws if its real cause is an interrupt that closed the socket.
+   */
   private static IOException unlessInterrupted(IOException failure) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();

@@ -49,7 +49,10 @@ public record HttpTarget(
     return new HttpTarget(dialer, Optional.of(stricter), forwarder, poolKey);
   }
 
-  /** Returns a target that also tries the loopback address. Without TLS, returns this target unchanged, because the server's identity could not be verified. */
+  /**
+   * Returns a target that also tries the loopback address. Without TLS, returns this target
+   * unchanged, because the server's identity could not be verified.
+   */
   public HttpTarget orThisMachine() {
     return trust.isPresent() ? new HttpTarget(dialer.orThisMachine(), trust.get()) : this;
   }

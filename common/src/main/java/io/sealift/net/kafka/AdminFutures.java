@@ -16,7 +16,8 @@ public final class AdminFutures {
    * Waits for the answer and returns it.
    *
    * @throws KafkaException if Kafka refuses or does not answer
-   * @throws InterruptedException if the thread is interrupted, even if the future is complete, because a shutdown may be what failed the call
+   * @throws InterruptedException if the thread is interrupted, even if the future is complete,
+   *     because a shutdown may be what failed the call
    */
   public static <T> T await(KafkaFuture<T> future) throws InterruptedException {
     if (Thread.interrupted()) {

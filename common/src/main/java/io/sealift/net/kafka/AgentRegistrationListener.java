@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Keeps the registry of agents up to date from the agents' registrations. */
-public final class AgentRegistrationListener extends AgeAwareHandler {
+public final class AgentRegistrationListener extends AgeAwareRecordHandler {
   private final RegionMessageDecoder<AgentMessage> codec =
       RegionMessageDecoder.of(AgentMessage.class);
   private final SiteTokenBucket budget = SiteTokenBucket.ofRecords();

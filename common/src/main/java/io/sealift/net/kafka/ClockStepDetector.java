@@ -30,7 +30,8 @@ final class ClockStepDetector {
   private final Set<Runnable> alarms = ConcurrentHashMap.newKeySet();
   private final AtomicInteger stepsBack = new AtomicInteger();
 
-  // The largest offset of the wall clock from the monotonic clock since the last step back, in milliseconds. Used only by the thread that calls check().
+  // The largest offset of the wall clock from the monotonic clock since the last step back, in
+  // milliseconds. Used only by the thread that calls check().
   private long highestLead;
 
   ClockStepDetector(InstantSource source) {

@@ -93,7 +93,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     try (Admin admin = Admin.create(kafka.admin())) {
       TopicProvisioner.createMissing(admin, topics, replicationFactor);
       WriteQuotas.provision(admin, producers.users().keySet());
-      createRules(admin, AccessRules.of(producers), present(admin));
+      createRules(admin, KafkaAcls.of(producers), present(admin));
     } catch (KafkaException | TopicMismatchException e) {
       throw notPrepared(e);
     }
@@ -124,8 +124,8 @@ public record ClusterProvisioner(KafkaSettings kafka) {
    * @throws IOException if Kafka refuses or does not answer
    */
   public Removed remove(Collection<RegionId> gone) throws IOException, InterruptedException {
-    Set<AclBinding> ofCoordinators = new HashSet<>(AccessRules.of(gone, Map.of()));
-    ofCoordinators.removeAll(AccessRules.of(List.of()));
+    Set<AclBinding> ofCoordinators = new HashSet<>(KafkaAcls.of(gone, Map.of()));
+    ofCoordinators.removeAll(KafkaAcls.of(List.of()));
     List<String> rules =
         new ArrayList<>(
             revoke(user -> gone.stream().anyMatch(region -> Principals.isAgent(user, region))));
@@ -170,7 +170,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   }
 
   private static String userOf(AclBinding rule) {
-    return rule.entry().principal().replaceFirst("^" + AccessRules.user(""), "");
+    return rule.entry().principal().replaceFirst("^" + KafkaAcls.user(""), "");
   }
 
   private List<AclBinding> deleteRules(Predicate<AclBinding> isGone)
@@ -262,7 +262,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       Map<RegionId, String> agents,
       List<String> warnings)
       throws InterruptedException, IOException {
-    Set<AclBinding> wanted = AccessRules.of(regions, agents);
+    Set<AclBinding> wanted = KafkaAcls.of(regions, agents);
     Collection<AclBinding> present = present(admin);
     List<AclBinding> missing = createRules(admin, wanted, present);
     Set<String> users = new HashSet<>();
@@ -270,7 +270,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     List<AclBinding> others = new ArrayList<>(present);
     // Do not report the coordinators' ACLs for other existing regions as unneeded.
     Set<AclBinding> ofAll =
-        AccessRules.of(
+        KafkaAcls.of(
             AdminFutures.await(admin.listTopics().names()).stream()
                 .filter(topic -> topic.startsWith(Topics.ALL_AGENTS))
                 .map(Topics::regionOf)
@@ -280,7 +280,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
         rule ->
             wanted.contains(rule)
                 || ofAll.contains(rule)
-                || AccessRules.answersProducers(rule)
+                || KafkaAcls.answersProducers(rule)
                 || !users.contains(rule.entry().principal()));
     List<String> made = new ArrayList<>(words(missing));
     made.addAll(WriteQuotas.provision(admin, agents.values()));

@@ -22,7 +22,8 @@ public final class FetchMonitor {
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  // This many fetches per second without records indicate a retry loop, because a normal empty fetch waits at least half a second.
+  // This many fetches per second without records indicate a retry loop, because a normal empty
+  // fetch waits at least half a second.
   private static final double MANY_FETCHES = 20;
 
   private @Nullable KafkaConsumer<?, ?> watched;
@@ -32,7 +33,8 @@ public final class FetchMonitor {
   private long checkedAt = System.nanoTime();
 
   /**
-   * Polls the consumer, and checks that its fetches make progress. Calls may pass different consumers.
+   * Polls the consumer, and checks that its fetches make progress. Calls may pass different
+   * consumers.
    *
    * @throws KafkaException also if existing records are not delivered after many requests, or if
    *     the client does not understand the broker's answer

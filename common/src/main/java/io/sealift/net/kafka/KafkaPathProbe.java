@@ -16,7 +16,8 @@ public final class KafkaPathProbe {
   private KafkaPathProbe() {}
 
   /**
-   * Probes the network path to the brokers, and returns its fault; empty if any broker is reachable.
+   * Probes the network path to the brokers, and returns its fault; empty if any broker is
+   * reachable.
    *
    * @throws KafkaException if the certificates cannot be read
    */

@@ -46,7 +46,10 @@ public final class KafkaReachability {
     }
   }
 
-  /** Whether an earlier connection found that the first IP address of a broker's name does not answer, while another one does. */
+  /**
+   * Whether an earlier connection found that the first IP address of a broker's name does not
+   * answer, while another one does.
+   */
   static boolean hasDeadAddress(String servers) {
     return WITH_DEAD_ADDRESS.contains(servers);
   }

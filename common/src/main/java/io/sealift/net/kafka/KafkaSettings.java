@@ -84,7 +84,7 @@ public final class KafkaSettings {
           ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
           MAX_RECORD_BYTES,
           ProducerConfig.PARTITIONER_CLASS_CONFIG,
-          FirstPartition.class.getName(),
+          FirstPartitionPartitioner.class.getName(),
           ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG,
           StringSerializer.class.getName(),
           ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG,
@@ -109,7 +109,8 @@ public final class KafkaSettings {
           ByteArrayDeserializer.class.getName());
 
   // How long a broker waits for records before it answers a fetch; new records are sent at once.
-  // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Consumers in groups keep that
+  // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Consumers in groups keep
+  // that
   // default: they cannot stop during a fetch, and some of them poll the brokers in turn.
   private static final int IDLE_FETCH_MILLIS = 2_000;
 
@@ -187,7 +188,8 @@ public final class KafkaSettings {
     return new KafkaSettings(bootstrapServers, Map.of());
   }
 
-  // Whether operators may not set this client property. That includes config providers, which would let a property read files and the environment.
+  // Whether operators may not set this client property. That includes config providers, which would
+  // let a property read files and the environment.
   private static boolean isOurs(String property) {
     return PRODUCER.containsKey(property)
         || CONSUMER.containsKey(property)
@@ -346,7 +348,8 @@ public final class KafkaSettings {
           SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadingSslEngines.class.getName());
     }
     if (KafkaReachability.hasDeadAddress(bootstrapServers)) {
-      // Shorten the connect timeout, so that Kafka's client moves on from a dead IP address. With the default of 10 s, our calls would time out first.
+      // Shorten the connect timeout, so that Kafka's client moves on from a dead IP address. With
+      // the default of 10 s, our calls would time out first.
       properties.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_500L);
     }
     properties.putAll(extra);

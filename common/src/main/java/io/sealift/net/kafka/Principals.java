@@ -41,36 +41,51 @@ public final class Principals {
   }
 
   /**
-   * The principal of a region's agents. It includes {@code generation}, which grows each time the region is added again, so the certificates of
-   * a removed region stay useless if its name is used again.
+   * The principal of a region's agents. It includes {@code generation}, which grows each time the
+   * region is added again, so the certificates of a removed region stay useless if its name is used
+   * again.
    */
   public static String agent(RegionId region, int generation) {
     return agent(region) + (generation == 1 ? "" : "." + generation);
   }
 
-  /** Returns the agents' Kafka principal for each region, assuming it was never removed and re-added. */
+  /**
+   * Returns the agents' Kafka principal for each region, assuming it was never removed and
+   * re-added.
+   */
   public static Map<RegionId, String> agents(Collection<RegionId> regions) {
     Map<RegionId, String> users = new TreeMap<>();
     regions.forEach(region -> users.put(region, agent(region)));
     return users;
   }
 
-  /** Whether the name is that of the region's agents, now or before the region was removed and re-added. */
+  /**
+   * Whether the name is that of the region's agents, now or before the region was removed and
+   * re-added.
+   */
   public static boolean isAgent(String principal, RegionId region) {
     return principal.matches(agent(region) + "(\\.\\d+)?");
   }
 
-  /** Returns the principal of the Kafka client that belongs to this access key. It reads only the events of the key's account. */
+  /**
+   * Returns the principal of the Kafka client that belongs to this access key. It reads only the
+   * events of the key's account.
+   */
   public static String producer(String accessKeyId) {
     return PRODUCER + "-" + accessKeyId;
   }
 
-  /** Whether the principal belongs to a Sealift access key. The match is strict, so that unrelated users of a shared Kafka are left alone. */
+  /**
+   * Whether the principal belongs to a Sealift access key. The match is strict, so that unrelated
+   * users of a shared Kafka are left alone.
+   */
   public static boolean isOfAccessKey(String principal) {
     return principal.matches(producer("ak-[a-z0-9]{20}"));
   }
 
-  /** Returns the principal of the broker with this number. All brokers are in {@code super.users}. */
+  /**
+   * Returns the principal of the broker with this number. All brokers are in {@code super.users}.
+   */
   public static String broker(int number) {
     return BROKERS + number;
   }

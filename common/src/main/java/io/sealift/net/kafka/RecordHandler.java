@@ -14,7 +14,9 @@ public interface RecordHandler {
   void handle(ConsumerRecord<String, byte[]> record);
 
   /**
-   * Called after each poll, for each partition. All records before {@code offset} have been handled. The offset also advances past transaction markers, which {@link #handle} never receives.
+   * Called after each poll, for each partition. All records before {@code offset} have been
+   * handled. The offset also advances past transaction markers, which {@link #handle} never
+   * receives.
    */
   default void handledBefore(TopicPartition partition, long offset) {}
 

@@ -1,7 +1,7 @@
 package io.sealift.net.kafka;
 
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
@@ -62,10 +62,10 @@ public final class RegionMessageDecoder<M extends RegionMessage> {
    *
    * @throws MessageFormatException if the key is not an agent id
    */
-  public static AgentName agent(ConsumerRecord<String, byte[]> record)
+  public static QualifiedAgentId agent(ConsumerRecord<String, byte[]> record)
       throws MessageFormatException {
     try {
-      return new AgentName(writer(record), new AgentId(String.valueOf(record.key())));
+      return new QualifiedAgentId(writer(record), new AgentId(String.valueOf(record.key())));
     } catch (IllegalArgumentException e) {
       throw new MessageFormatException("key: " + e.getMessage(), e);
     }

@@ -34,7 +34,8 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * The budget for a region's Kafka records, which {@link #admits} spends. It allows 2,000 records a second, twice the rate of a region with 1,000 busy agents.
+   * The budget for a region's Kafka records, which {@link #admits} spends. It allows 2,000 records
+   * a second, twice the rate of a region with 1,000 busy agents.
    */
   public static SiteTokenBucket ofRecords() {
     return new SiteTokenBucket("records", 10_000, 2_000);
@@ -46,7 +47,8 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * Creates the budget for changes that a site announces and all other sites may have to download, such as agents' addresses: a burst of 1 MiB (1,000 agents), and then 41 MB a month.
+   * Creates the budget for changes that a site announces and all other sites may have to download,
+   * such as agents' addresses: a burst of 1 MiB (1,000 agents), and then 41 MB a month.
    */
   public static SiteTokenBucket ofChanges() {
     return new SiteTokenBucket("changes", 1 << 20, 16);
@@ -68,15 +70,16 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * Creates the budget for the health check results that a site sends on its own initiative: a burst of about 12 reports, and then 2 MB a
-   * month.
+   * Creates the budget for the health check results that a site sends on its own initiative: a
+   * burst of about 12 reports, and then 2 MB a month.
    */
   public static SiteTokenBucket ofChecks() {
     return new SiteTokenBucket("changed checks", 384 << 10, 0.75);
   }
 
   /**
-   * Takes tokens for a record of a region's topic, or returns false if the reader must skip it. The bucket refills by the records' timestamps, so reading a backlog quickly skips no extra records.
+   * Takes tokens for a record of a region's topic, or returns false if the reader must skip it. The
+   * bucket refills by the records' timestamps, so reading a backlog quickly skips no extra records.
    */
   public boolean admits(ConsumerRecord<?, ?> record) {
     int cost = 1 + record.serializedValueSize() / BYTES_PER_RECORD;
@@ -85,7 +88,9 @@ public final class SiteTokenBucket {
 
   /**
    * Takes {@code cost} tokens from a bucket, or returns false if the bucket is empty.
- * @param spender the bucket's key, which also appears in the warning. Buckets are never removed, so use only a few keys per region
+   *
+   * @param spender the bucket's key, which also appears in the warning. Buckets are never removed,
+   *     so use only a few keys per region
    * @param millis the time of any clock; a step back refills nothing
    */
   public boolean take(String spender, long cost, long millis) {

@@ -12,10 +12,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a reader of a compacted topic has lagged for so long that Kafka may have removed tombstones, so that the reader would miss deletions. Confined to the reader's thread.
+ * Detects that a reader of a compacted topic has lagged for so long that Kafka may have removed
+ * tombstones, so that the reader would miss deletions. Confined to the reader's thread.
  *
- * <p>The lag is measured with three clocks. The monotonic one stops while a machine sleeps. The wall clock of a
- * restored virtual machine can be late. Then the brokers' timestamps on new records show the gap.
+ * <p>The lag is measured with three clocks. The monotonic one stops while a machine sleeps. The
+ * wall clock of a restored virtual machine can be late. Then the brokers' timestamps on new records
+ * show the gap.
  */
 final class TombstoneExpiryGuard {
   /** How long the journal keeps tombstones, at least. */

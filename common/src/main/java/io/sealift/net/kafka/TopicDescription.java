@@ -68,7 +68,10 @@ record TopicDescription(String name, Map<String, String> config) {
         .toList();
   }
 
-  /** Describes an event topic that accounts' Kafka clients read. Its size limit is small, because every account can have and fill such a topic. */
+  /**
+   * Describes an event topic that accounts' Kafka clients read. Its size limit is small, because
+   * every account can have and fill such a topic.
+   */
   static TopicDescription ofProducers(String name, short replicationFactor) {
     return timed(kept(name, MONTH))
         .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
@@ -94,7 +97,8 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT);
   }
 
-  // Limits a topic that a site writes. A decompressed-size limit of 1 byte refuses all compressed records, which could evade the write quota. A larger limit is unsafe, as it applies per record.
+  // Limits a topic that a site writes. A decompressed-size limit of 1 byte refuses all compressed
+  // records, which could evade the write quota. A larger limit is unsafe, as it applies per record.
   private static TopicDescription ofSite(TopicDescription topic) {
     return topic
         .with(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, 1)
@@ -108,7 +112,8 @@ record TopicDescription(String name, Map<String, String> config) {
     return topic.with(TopicConfig.RETENTION_BYTES_CONFIG, MOST_BYTES);
   }
 
-  // Makes a compacted topic also expire old records, so that dead agents' registrations disappear. Live agents repeat their registrations.
+  // Makes a compacted topic also expire old records, so that dead agents' registrations disappear.
+  // Live agents repeat their registrations.
   private static TopicDescription forgetful(TopicDescription topic) {
     return topic
         .with(
@@ -117,7 +122,8 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.RETENTION_MS_CONFIG, SHORT.toMillis());
   }
 
-  // Makes the broker store records uncompressed, so that its size limit applies to their real size. Otherwise readers would have to decompress records of any size.
+  // Makes the broker store records uncompressed, so that its size limit applies to their real size.
+  // Otherwise readers would have to decompress records of any size.
   private static TopicDescription unpacked(TopicDescription topic) {
     return topic.with(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");
   }
@@ -135,7 +141,8 @@ record TopicDescription(String name, Map<String, String> config) {
     return new TopicDescription(name, changed);
   }
 
-  // Adds the durability settings. Replicas protect unflushed records against a crash, so only a single broker must fsync every record of the journal and the archive.
+  // Adds the durability settings. Replicas protect unflushed records against a crash, so only a
+  // single broker must fsync every record of the journal and the archive.
   private TopicDescription durable(short replicationFactor) {
     if (replicationFactor >= 3) {
       return with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)

@@ -42,7 +42,8 @@ public final class TopicMonitor implements AutoCloseable {
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
 
   /**
-   * While Kafka responds, the network path is probed only every this many intervals (five minutes). Probing continues because a path may pass small requests but lose large packets.
+   * While Kafka responds, the network path is probed only every this many intervals (five minutes).
+   * Probing continues because a path may pass small requests but lose large packets.
    */
   private static final int GOOD_PATH_INTERVALS = 20;
 
@@ -52,7 +53,7 @@ public final class TopicMonitor implements AutoCloseable {
   private final Consumer<String> recreated;
   private final Map<String, Uuid> ids = new HashMap<>();
   private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
-  private final ClockSafeClient<Admin> admin;
+  private final ClockStepSafeClient<Admin> admin;
   private final BackgroundScheduler repeating = new BackgroundScheduler("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
   private int skipped;
@@ -67,7 +68,7 @@ public final class TopicMonitor implements AutoCloseable {
     this.health = health;
     this.wanted = wanted;
     this.recreated = recreated;
-    this.admin = ClockSafeClient.admin(settings.admin(TIMEOUT));
+    this.admin = ClockStepSafeClient.admin(settings.admin(TIMEOUT));
   }
 
   /**
@@ -86,7 +87,7 @@ public final class TopicMonitor implements AutoCloseable {
       Consumer<String> recreated) {
     TopicMonitor watch =
         new TopicMonitor(
-            settings, health, () -> AccessRules.topicsOf(principal, regions.get()), recreated);
+            settings, health, () -> KafkaAcls.topicsOf(principal, regions.get()), recreated);
     watch.repeating.repeat(Duration.ZERO, INTERVAL, watch::look);
     watch.pathChecks.repeat(PATH_INTERVAL, PATH_INTERVAL, () -> watch.checkPath(settings));
     return watch;

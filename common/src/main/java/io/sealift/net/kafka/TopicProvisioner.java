@@ -55,7 +55,7 @@ public final class TopicProvisioner {
       throws InterruptedException {
     List<TopicDescription> topics = TopicDescription.all(regions, replicationFactor);
     try (Admin admin = Admin.create(clientProperties)) {
-      KafkaVersion.require(admin);
+      KafkaVersionCheck.require(admin);
       List<TopicDescription> missing = missing(admin, topics);
       Set<String> created = create(admin, missing, replicationFactor);
       verify(admin, topics);
@@ -124,7 +124,8 @@ public final class TopicProvisioner {
       try {
         AdminFutures.await(answer.getValue());
       } catch (KafkaException e) {
-        // Harmless, for example if agents have already joined the group: at worst, their first task arrives a few seconds later.
+        // Harmless, for example if agents have already joined the group: at worst, their first task
+        // arrives a few seconds later.
         LOGGER
             .atInfo()
             .addKeyValue("region", answer.getKey())
@@ -155,7 +156,8 @@ public final class TopicProvisioner {
     }
   }
 
-  // Retries the request, because a broker may not know a topic yet that another broker has just created.
+  // Retries the request, because a broker may not know a topic yet that another broker has just
+  // created.
   private static <T> T settled(Supplier<KafkaFuture<T>> request) throws InterruptedException {
     RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
     while (true) {

@@ -78,9 +78,11 @@ public final class TopicReader implements AutoCloseable {
       KafkaHealth health,
       RecordHandler handler) {
     this.consumerProperties = settings.consumer();
-    // Never reset offsets automatically: the reader seeks explicitly, so an invalid offset means lost records, which must be detected.
+    // Never reset offsets automatically: the reader seeks explicitly, so an invalid offset means
+    // lost records, which must be detected.
     consumerProperties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
-    // Use large polls and socket buffers, so that the next fetch arrives while the handler works. The client fetches again only after it has returned all buffered records.
+    // Use large polls and socket buffers, so that the next fetch arrives while the handler works.
+    // The client fetches again only after it has returned all buffered records.
     consumerProperties.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, RECORDS_PER_POLL);
     consumerProperties.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, CHOSEN_BY_SYSTEM);
     this.health = health;
@@ -116,7 +118,10 @@ public final class TopicReader implements AutoCloseable {
     return started(new TopicReader(settings, topics, since, Optional.empty(), health, handler));
   }
 
-  /** Starts to read the journal. If the reader lags so long that tombstones may have expired, it reads the whole journal again. */
+  /**
+   * Starts to read the journal. If the reader lags so long that tombstones may have expired, it
+   * reads the whole journal again.
+   */
   public static TopicReader ofJournal(
       KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
     Supplier<List<String>> journal = () -> List.of(Topics.JOURNAL);
@@ -265,7 +270,8 @@ public final class TopicReader implements AutoCloseable {
           return;
         }
       }
-      // Take the consumer's offsets, which also advance past transaction markers and aborted records.
+      // Take the consumer's offsets, which also advance past transaction markers and aborted
+      // records.
       positions.replaceAll((partition, position) -> consumer.position(partition));
       positions.forEach(handler::handledBefore);
       if (!records.isEmpty()) {

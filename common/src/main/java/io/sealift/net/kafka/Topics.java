@@ -21,7 +21,10 @@ public final class Topics {
    */
   public static final String COMMANDS = "sealift.commands";
 
-  /** The nonces of the signed requests that coordinators have accepted, to prevent replays; one partition. */
+  /**
+   * The nonces of the signed requests that coordinators have accepted, to prevent replays; one
+   * partition.
+   */
   public static final String NONCES = "sealift.nonces";
 
   /** Directives and other messages to all agents, compacted. */
@@ -39,7 +42,8 @@ public final class Topics {
   public static final String ARCHIVE = "sealift.archive";
 
   /**
-   * The topic for refusals of copy requests without a valid signature. The sender's account is unknown, so the Kafka clients of all accounts may read it.
+   * The topic for refusals of copy requests without a valid signature. The sender's account is
+   * unknown, so the Kafka clients of all accounts may read it.
    */
   public static final String UNAUTHENTICATED = "sealift.unauthenticated";
 
@@ -60,7 +64,9 @@ public final class Topics {
 
   private Topics() {}
 
-  /** Returns the topic with one account's job events. It exists once the account has a Kafka client. */
+  /**
+   * Returns the topic with one account's job events. It exists once the account has a Kafka client.
+   */
   public static String jobEvents(AccountId account) {
     return JOB_EVENTS + "." + account;
   }

@@ -47,7 +47,7 @@ final class WriteQuotas {
         .map(
             limit ->
                 "%s may write %.0f KiB/s to each broker"
-                    .formatted(AccessRules.user(limit.getKey()), limit.getValue() / (1 << 10)))
+                    .formatted(KafkaAcls.user(limit.getKey()), limit.getValue() / (1 << 10)))
         .toList();
   }
 

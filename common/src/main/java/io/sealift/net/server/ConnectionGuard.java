@@ -54,8 +54,8 @@ public final class ConnectionGuard {
   static final int MAX_ANONYMOUS = 200;
 
   /**
-   * The extra connections allowed for an IP address that has authenticated before. An agent opens up to 32 connections at
-   * once.
+   * The extra connections allowed for an IP address that has authenticated before. An agent opens
+   * up to 32 connections at once.
    */
   static final int KNOWN_PLACES = 64;
 
@@ -65,14 +65,17 @@ public final class ConnectionGuard {
    */
   static final int MAX_CLOSING = 16;
 
-  /** New connections per second that a port accepts from one IP address that has authenticated before. */
+  /**
+   * New connections per second that a port accepts from one IP address that has authenticated
+   * before.
+   */
   static final int KNOWN_STARTS = 200;
 
   static final int STRANGER_STARTS = 100;
 
   /**
-   * New connections per second that a port accepts from one IP address that has never authenticated. That is enough for an
-   * agent's first contact.
+   * New connections per second that a port accepts from one IP address that has never
+   * authenticated. That is enough for an agent's first contact.
    */
   private static final int ONE_STRANGERS_STARTS = 64;
 
@@ -121,7 +124,7 @@ public final class ConnectionGuard {
 
   /**
    * Returns the guard's state of a request's connection. Needs the Vert.x of {@link
-   * GuardedTransport}.
+   * ConnectionLimitingTransport}.
    */
   public static GuardedConnection connectionOf(HttpServerRequest request) {
     return connectionOf(((ConnectionBase) request.connection()).channel());
@@ -138,7 +141,7 @@ public final class ConnectionGuard {
     ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
     // Insert our handlers before that of Vert.x, which is the last in the pipeline.
     String last = pipeline.lastContext().name();
-    pipeline.addBefore(last, null, new BacklogLimit());
+    pipeline.addBefore(last, null, new PipelinedRequestLimiter());
     pipeline.addBefore(last, null, new IdleWhileWorking());
   }
 
@@ -193,7 +196,10 @@ public final class ConnectionGuard {
     return ((InetSocketAddress) socket).getAddress();
   }
 
-  /** Counts each client's connections, minus the extra allowance of a client that has authenticated before. */
+  /**
+   * Counts each client's connections, minus the extra allowance of a client that has authenticated
+   * before.
+   */
   private Map<String, Integer> demands(Collection<GuardedConnection> rivals) {
     Map<String, Integer> counts = new HashMap<>();
     rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
@@ -225,7 +231,10 @@ public final class ConnectionGuard {
     place.stopDeadline();
   }
 
-  /** The guard's state of one connection. The HTTP server calls it at each stage of a request, to start and stop the deadlines. */
+  /**
+   * The guard's state of one connection. The HTTP server calls it at each stage of a request, to
+   * start and stop the deadlines.
+   */
   public final class GuardedConnection {
     private final Channel channel;
     private final String client;
@@ -243,12 +252,14 @@ public final class ConnectionGuard {
           HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES));
     }
 
-    /** Starts the first deadline and the backlog limit, once Netty has registered the connection. */
+    /**
+     * Starts the first deadline and the backlog limit, once Netty has registered the connection.
+     */
     private final class Start extends ChannelInitializer<Channel> {
       @Override
       protected void initChannel(Channel same) {
         await(limits.head());
-        channel.pipeline().addFirst(new BacklogLimit());
+        channel.pipeline().addFirst(new PipelinedRequestLimiter());
         var unused = channel.closeFuture().addListener(done -> closed(GuardedConnection.this));
       }
     }
@@ -262,7 +273,9 @@ public final class ConnectionGuard {
     }
 
     /**
-     * Returns whether the server may work on a new request. On an unauthenticated connection, each request after the first counts against the rate limit for new connections. Use it where refusing a request costs as much CPU as a TLS handshake.
+     * Returns whether the server may work on a new request. On an unauthenticated connection, each
+     * request after the first counts against the rate limit for new connections. Use it where
+     * refusing a request costs as much CPU as a TLS handshake.
      */
     public boolean admitsRequest() {
       return !isAnonymous || requests++ == 0 || spendStart(this);
@@ -293,7 +306,10 @@ public final class ConnectionGuard {
       idleTimesLeft = WORK_IDLE_TIMES;
     }
 
-    /** Restores the normal idle timeout when the response starts: an idle connection now means that the client has stopped reading. */
+    /**
+     * Restores the normal idle timeout when the response starts: an idle connection now means that
+     * the client has stopped reading.
+     */
     public void responseStarted() {
       idleTimesLeft = 0;
     }

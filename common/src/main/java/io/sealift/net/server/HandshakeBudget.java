@@ -4,8 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the new connections that a port accepts in one period. A limit on open connections is not enough:
- * each TLS handshake takes milliseconds from the threads that serve everybody. Not thread-safe.
+ * Limits the new connections that a port accepts in one period. A limit on open connections is not
+ * enough: each TLS handshake takes milliseconds from the threads that serve everybody. Not
+ * thread-safe.
  */
 public final class HandshakeBudget {
   private final int perKnown;

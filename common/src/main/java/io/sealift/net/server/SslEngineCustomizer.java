@@ -18,7 +18,8 @@ public final class SslEngineCustomizer {
   private SslEngineCustomizer() {}
 
   public static JdkSSLEngineOptions by(Consumer<SSLEngine> prepare) {
-    // Keep this class anonymous: a named subclass would make annotation processors look for the code generator of Vert.x.
+    // Keep this class anonymous: a named subclass would make annotation processors look for the
+    // code generator of Vert.x.
     return new JdkSSLEngineOptions() {
       @Override
       public JdkSSLEngineOptions copy() {

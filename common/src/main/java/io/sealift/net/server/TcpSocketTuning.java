@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets TCP keep-alive and the maximum segment size on this process's sockets, for routers that drop idle connections or large packets. Kafka's clients, Java's HTTP client and
- * the SDK for S3 hide their sockets, and Java has no option for the packet size. So this class
- * finds the sockets by their file descriptors. Without Linux, it does nothing. Thread-safe.
+ * Sets TCP keep-alive and the maximum segment size on this process's sockets, for routers that drop
+ * idle connections or large packets. Kafka's clients, Java's HTTP client and the SDK for S3 hide
+ * their sockets, and Java has no option for the packet size. So this class finds the sockets by
+ * their file descriptors. Without Linux, it does nothing. Thread-safe.
  */
 public final class TcpSocketTuning {
   /** The time between two calls of {@link #keepAlive}. */
@@ -129,7 +130,9 @@ public final class TcpSocketTuning {
     }
   }
 
-  /** Preloads Netty's native epoll library, which the other methods would load at their first call. */
+  /**
+   * Preloads Netty's native epoll library, which the other methods would load at their first call.
+   */
   public static void loadNativeCode() {
     boolean unused = Epoll.isAvailable();
   }

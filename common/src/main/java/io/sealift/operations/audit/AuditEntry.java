@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The content of an audit record: who, what, which key, and the outcome. Texts can come from the client.
- * None of them is a secret.
+ * The content of an audit record: who, what, which key, and the outcome. Texts can come from the
+ * client. None of them is a secret.
  *
  * @param keys the keys that were used or named, each once
  * @param code the reason, if the outcome is not {@code ACCEPTED}
@@ -38,7 +38,8 @@ public record AuditEntry(
 
   /**
    * The client that requested the audited action.
- * @param account proved by the signature; absent if nothing was proved
+   *
+   * @param account proved by the signature; absent if nothing was proved
    * @param accessKeyId the key that signed the request; not proved if there is no account
    * @param address where the request came from
    */
@@ -69,7 +70,8 @@ public record AuditEntry(
 
   /**
    * The audited action, and the resources that it concerns.
- * @param action names an endpoint, an action of an interface, or a call of the key service
+   *
+   * @param action names an endpoint, an action of an interface, or a call of the key service
    * @param purpose why an agent needs the key
    * @param requestId the id that the response contains
    * @param traceId the trace that the action belongs to

@@ -2,7 +2,7 @@ package io.sealift.operations.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.runtime.file.AtomicFile;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class AuditFile implements AuditDestination {
     try {
       open(file).close();
     } catch (IOException e) {
-      if (WriteRefusal.ofDisk(e).isEmpty()) {
+      if (WriteFailureCause.ofDisk(e).isEmpty()) {
         throw e;
       }
       LOGGER
@@ -109,7 +109,9 @@ final class AuditFile implements AuditDestination {
   }
 
   /**
-   * Rotates the log: renames FILE to FILE.1, FILE.1 to FILE.2 and so on, up to the first unused number. If this fails, the current file keeps growing. A retry stops at the gap that the failed rotation left, so it deletes no further old file.
+   * Rotates the log: renames FILE to FILE.1, FILE.1 to FILE.2 and so on, up to the first unused
+   * number. If this fails, the current file keeps growing. A retry stops at the gap that the failed
+   * rotation left, so it deletes no further old file.
    */
   private void rename() {
     int last = 1;
@@ -126,7 +128,10 @@ final class AuditFile implements AuditDestination {
     }
   }
 
-  /** Returns the path of a rotated audit file. Number 0 is the current file. Higher numbers are older files. */
+  /**
+   * Returns the path of a rotated audit file. Number 0 is the current file. Higher numbers are
+   * older files.
+   */
   static Path numbered(Path file, int number) {
     return number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
   }

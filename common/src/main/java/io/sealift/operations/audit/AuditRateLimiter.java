@@ -33,7 +33,8 @@ final class AuditRateLimiter {
   static final String REFUSED_REQUESTS = "requests refused";
 
   /**
-   * The error codes of rate-limited requests. Such requests get no individual audit record, and are only counted in a summary.
+   * The error codes of rate-limited requests. Such requests get no individual audit record, and are
+   * only counted in a summary.
    */
   private static final Set<String> LIMITED = Set.of("TOO_MANY_REQUESTS", "Throttling");
 
@@ -59,7 +60,10 @@ final class AuditRateLimiter {
     private static final Who OTHERS =
         new Who(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("others"));
 
-    /** Returns the group in which an entry above the rate limit is counted. Refused actions are not grouped by their name, because the client chose this text. */
+    /**
+     * Returns the group in which an entry above the rate limit is counted. Refused actions are not
+     * grouped by their name, because the client chose this text.
+     */
     static Summary of(AuditEntry entry) {
       Who who = entry.who();
       Optional<String> address = who.account().isPresent() ? Optional.empty() : who.address();
@@ -89,7 +93,10 @@ final class AuditRateLimiter {
   private final Map<String, Integer> spentByKey = new HashMap<>();
   private long minute;
 
-  /** Returns whether the entry is within this minute's limit of audit records. If it is not, counts it for a later summary record. */
+  /**
+   * Returns whether the entry is within this minute's limit of audit records. If it is not, counts
+   * it for a later summary record.
+   */
   boolean take(AuditEntry entry, Instant now) {
     long present = Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS);
     if (present != minute) {

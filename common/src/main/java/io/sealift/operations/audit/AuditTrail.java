@@ -30,7 +30,10 @@ public final class AuditTrail implements AutoCloseable {
   /** The logger for records if there is no audit file. */
   public static final String LOGGER_NAME = "sealift.audit";
 
-  /** The longest line, in bytes. A longer audit record drops some of its resource ids, and states how many it dropped. */
+  /**
+   * The longest line, in bytes. A longer audit record drops some of its resource ids, and states
+   * how many it dropped.
+   */
   static final int MOST_BYTES = 4 << 10;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(AuditTrail.class);

@@ -41,7 +41,8 @@ public final class BackupDirectory {
   /**
    * An intact backup.
    *
-   * @param storedAt when the backup arrived, by the clock of the machine that stores it, in whole seconds
+   * @param storedAt when the backup arrived, by the clock of the machine that stores it, in whole
+   *     seconds
    */
   public record StoredBackup(Path file, Instant storedAt, SealedBackup backup) {}
 
@@ -116,7 +117,9 @@ public final class BackupDirectory {
     }
   }
 
-  /** Stores a copy of the backup, unless the newest file in the directory is already this backup. */
+  /**
+   * Stores a copy of the backup, unless the newest file in the directory is already this backup.
+   */
   public void add(SealedBackup backup, Instant now) throws IOException {
     if (list().stream().limit(1).noneMatch(stored -> stored.backup().id().equals(backup.id()))) {
       write(backup::copyTo, now);
@@ -124,7 +127,8 @@ public final class BackupDirectory {
   }
 
   /**
-   * Stores a new backup. It is written to a temporary file, verified, and then renamed, so a failure leaves no partial backup.
+   * Stores a new backup. It is written to a temporary file, verified, and then renamed, so a
+   * failure leaves no partial backup.
    *
    * @throws IOException also if the written file is not an intact backup
    */
@@ -167,9 +171,10 @@ public final class BackupDirectory {
   }
 
   /**
-   * Deletes expired backups, runs {@code addition} to store a new backup, and deletes expired backups again. The first pass makes room on a full disk.
- * @param certain a lower bound of the current time
+   * Deletes expired backups, runs {@code addition} to store a new backup, and deletes expired
+   * backups again. The first pass makes room on a full disk.
    *
+   * @param certain a lower bound of the current time
    * @param needed the ids of backups that stay in any case
    */
   public void pruneAround(Instant certain, List<String> needed, Addition addition)

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which of one machine's backups are kept where they are stored: at most 102 files. If a hostile machine sends many backups, they displace only backups that arrived on the same day, and never that day's first.
+ * Decides which of one machine's backups are kept where they are stored: at most 102 files. If a
+ * hostile machine sends many backups, they displace only backups that arrived on the same day, and
+ * never that day's first.
  */
 public final class BackupRetention {
   private static final int NEWEST = 8;
@@ -21,13 +23,18 @@ public final class BackupRetention {
   private static final int DAYS = 30;
 
   /**
-   * How many key rings or clusters keep their last backup permanently. If there are more, the oldest are kept, so a hostile sender cannot displace real backups by inventing new key ring ids.
+   * How many key rings or clusters keep their last backup permanently. If there are more, the
+   * oldest are kept, so a hostile sender cannot displace real backups by inventing new key ring
+   * ids.
    */
   private static final int SERIES = 32;
 
   private BackupRetention() {}
 
-  /** Returns the last backup of each key ring or cluster. The argument and the result are sorted newest first. */
+  /**
+   * Returns the last backup of each key ring or cluster. The argument and the result are sorted
+   * newest first.
+   */
   public static List<StoredBackup> lastOfEachSeries(List<StoredBackup> backups) {
     Set<String> seen = new HashSet<>();
     return backups.stream().filter(one -> seen.add(one.backup().label().series())).toList();

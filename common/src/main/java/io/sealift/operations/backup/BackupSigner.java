@@ -21,7 +21,10 @@ public record BackupSigner(String secret) {
     }
   }
 
-  /** Derives a signing key for one role, such as the head office, from a master secret. The derived key reveals neither the secret nor the keys of other roles. */
+  /**
+   * Derives a signing key for one role, such as the head office, from a master secret. The derived
+   * key reveals neither the secret nor the keys of other roles.
+   */
   public static BackupSigner derived(byte[] secret, String role) {
     return new BackupSigner(
         HexFormat.of().formatHex(Hashes.hmacSha256(secret, "sealift/1/backup-signer", role)));

@@ -9,7 +9,8 @@ import java.util.Optional;
  * The only recovery key that a site encrypts its key ring to. Only a command on the site's machine,
  * or this key's own signature, changes it. So a hostile head office cannot collect key rings.
  *
- * @param directory contains the pinned public key, and the site's copies of the head office's backups
+ * @param directory contains the pinned public key, and the site's copies of the head office's
+ *     backups
  */
 public record PinnedRecoveryKey(Path directory) {
   public static PinnedRecoveryKey besideRing(Path keyRingDirectory) {
@@ -23,7 +24,8 @@ public record PinnedRecoveryKey(Path directory) {
   /**
    * Returns the public recovery key that this site has pinned, or empty if it has none yet.
    *
-   * @throws IOException also if the file is damaged, because treating it as missing would let any other key be pinned
+   * @throws IOException also if the file is damaged, because treating it as missing would let any
+   *     other key be pinned
    */
   public Optional<PublicRecoveryKey> read() throws IOException {
     return file().read();
@@ -37,13 +39,17 @@ public record PinnedRecoveryKey(Path directory) {
     file().write(key);
   }
 
-  /** Whether the head office's chain of recovery keys contains the pinned key, or no key is pinned yet. */
+  /**
+   * Whether the head office's chain of recovery keys contains the pinned key, or no key is pinned
+   * yet.
+   */
   public boolean admits(RecoveryKeys offered) throws IOException {
     return read().map(offered.all()::contains).orElse(true);
   }
 
   /**
-   * Pins the newest key in the head office's chain of recovery keys, provided that the chain contains the key pinned so far, or no key is pinned yet.
+   * Pins the newest key in the head office's chain of recovery keys, provided that the chain
+   * contains the key pinned so far, or no key is pinned yet.
    *
    * @return whether the current key is now the pinned one
    */

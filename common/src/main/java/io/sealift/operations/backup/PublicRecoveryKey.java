@@ -30,7 +30,10 @@ public record PublicRecoveryKey(String encryption, String administrator, String 
     return Hashes.shortName(text().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Whether the signature, made by {@link RecoveryKey#proof}, proves possession of the private recovery key. */
+  /**
+   * Whether the signature, made by {@link RecoveryKey#proof}, proves possession of the private
+   * recovery key.
+   */
   public boolean isProvenBy(String proof) {
     return BackupSigner.verifies(administrator, PROOF, "", proof);
   }

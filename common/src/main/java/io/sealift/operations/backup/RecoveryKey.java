@@ -77,7 +77,10 @@ public final class RecoveryKey {
     return BackupSigner.derived(secret, "head-office");
   }
 
-  /** Returns a signature that proves to a coordinator that the administrator has this key, without revealing the key. */
+  /**
+   * Returns a signature that proves to a coordinator that the administrator has this key, without
+   * revealing the key.
+   */
   public String proof() {
     return signer().sign(PublicRecoveryKey.PROOF, "");
   }

@@ -82,7 +82,11 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
     return new RecoveryKeys(first, Stream.concat(successors.stream(), Stream.of(added)).toList());
   }
 
-  /** Returns the recovery key that decrypts the backup. Each key can decrypt its predecessor, so this walks back from {@code given} through the older keys. Returns {@code given} if no key fits. */
+  /**
+   * Returns the recovery key that decrypts the backup. Each key can decrypt its predecessor, so
+   * this walks back from {@code given} through the older keys. Returns {@code given} if no key
+   * fits.
+   */
   public RecoveryKey keyFor(SealedBackup backup, RecoveryKey given) throws IOException {
     RecoveryKey key = given;
     for (int index = successors.size() - 1;

@@ -52,8 +52,10 @@ public final class SealedBackup {
    * The unencrypted metadata of a backup, which can be read without the recovery key.
    *
    * @param region whose key ring this is; empty for the head office
-   * @param series identifies the key ring or cluster that was backed up. The last backup of each series is kept
-   * @param state a hash that is equal for two backups if nothing that matters has changed between them
+   * @param series identifies the key ring or cluster that was backed up. The last backup of each
+   *     series is kept
+   * @param state a hash that is equal for two backups if nothing that matters has changed between
+   *     them
    * @param at when the backup was made, by the clock of the machine that made it
    */
   public record Label(Optional<RegionId> region, String series, String state, Instant at) {
@@ -270,8 +272,11 @@ public final class SealedBackup {
     }
   }
 
-  /** Decrypts a small backup into memory.
- * @param maker the public key that must have signed the backup */
+  /**
+   * Decrypts a small backup into memory.
+   *
+   * @param maker the public key that must have signed the backup
+   */
   public byte[] content(RecoveryKey key, String maker) throws IOException {
     try (InputStream plain = open(key, maker)) {
       return plain.readAllBytes();

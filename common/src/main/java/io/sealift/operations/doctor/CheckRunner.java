@@ -41,7 +41,10 @@ public final class CheckRunner {
 
   private final Map<Subject, Future<List<CheckResult>>> started = new LinkedHashMap<>();
 
-  /** Starts a check that returns several results, in a background thread. Does nothing if the same check was already started for this subject, such as a directory or server. */
+  /**
+   * Starts a check that returns several results, in a background thread. Does nothing if the same
+   * check was already started for this subject, such as a directory or server.
+   */
   public void startAll(String check, Object subject, Callable<List<CheckResult>> work) {
     FutureTask<List<CheckResult>> task = new FutureTask<>(work);
     if (started.putIfAbsent(new Subject(check, subject.toString()), task) == null) {
@@ -61,7 +64,10 @@ public final class CheckRunner {
         CompletableFuture.completedFuture(List.of(result)));
   }
 
-  /** Waits for all checks, and returns their results in the order in which the checks were started, without duplicates. */
+  /**
+   * Waits for all checks, and returns their results in the order in which the checks were started,
+   * without duplicates.
+   */
   public List<CheckResult> results() throws InterruptedException {
     long end = System.nanoTime() + LIMIT.toNanos();
     Set<CheckResult> results = new LinkedHashSet<>();

@@ -1,6 +1,6 @@
 package io.sealift.operations.doctor;
 
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.runtime.config.ByteSize;
 import io.sealift.runtime.file.DiskReserve;
@@ -53,11 +53,11 @@ public final class MachineChecks {
     } catch (FileSystemException e) {
       return unwritable(directory, e.getReason());
     }
-    Optional<WriteRefusal> refusal = WriteProbe.refusal(directory);
-    if (refusal.isPresent() && refusal.get() != WriteRefusal.FULL) {
+    Optional<WriteFailureCause> refusal = WriteProbe.refusal(directory);
+    if (refusal.isPresent() && refusal.get() != WriteFailureCause.FULL) {
       return unwritable(
           directory,
-          refusal.get() == WriteRefusal.READ_ONLY
+          refusal.get() == WriteFailureCause.READ_ONLY
               ? "Read-only file system"
               : "a trial write has failed");
     }
@@ -66,7 +66,7 @@ public final class MachineChecks {
         disk.shortage()
             .or(
                 () ->
-                    refusal.equals(Optional.of(WriteRefusal.FULL))
+                    refusal.equals(Optional.of(WriteFailureCause.FULL))
                         ? Optional.of(directory + " has no space, inodes or quota left")
                         : Optional.empty());
     return shortage.isPresent()

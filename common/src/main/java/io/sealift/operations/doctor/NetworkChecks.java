@@ -1,7 +1,7 @@
 package io.sealift.operations.doctor;
 
 import io.sealift.model.RegionId;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
@@ -28,13 +28,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 
-/** The network checks of {@code sealift doctor}: whether a server's name resolves, its port answers, and large packets arrive. */
+/**
+ * The network checks of {@code sealift doctor}: whether a server's name resolves, its port answers,
+ * and large packets arrive.
+ */
 public final class NetworkChecks {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** An agent's addresses, and the hash of the TLS certificate that it must present. */
   public record AgentAddress(
-      RegionId region, AgentPorts ports, Optional<Integer> blockPort, String certificateSha256) {}
+      RegionId region, AgentDialers ports, Optional<Integer> blockPort, String certificateSha256) {}
 
   private NetworkChecks() {}
 

@@ -58,7 +58,10 @@ public final class SecretRedactor {
       new ConcurrentSkipListSet<>(
           Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
-  /** Registers secrets to redact from these environment variables or settings. A value counts as a secret if its name contains a word such as "password" or "token". */
+  /**
+   * Registers secrets to redact from these environment variables or settings. A value counts as a
+   * secret if its name contains a word such as "password" or "token".
+   */
   public void learn(Map<?, ?> values) {
     values.forEach(
         (key, value) -> {
@@ -77,7 +80,10 @@ public final class SecretRedactor {
         });
   }
 
-  /** Registers a file's content for redaction. The file holds one secret, or lines of the form {@code name = secret}. */
+  /**
+   * Registers a file's content for redaction. The file holds one secret, or lines of the form
+   * {@code name = secret}.
+   */
   public void learn(Path file) {
     try {
       if (Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES) {

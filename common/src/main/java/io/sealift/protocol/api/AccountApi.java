@@ -72,7 +72,8 @@ public final class AccountApi {
 
   /**
    * @param scope absent if the key has all rights of its account
-   * @param lastUsedAt when the key was last used, up to an hour too early; absent if it was never used
+   * @param lastUsedAt when the key was last used, up to an hour too early; absent if it was never
+   *     used
    * @param kafka true if the key has a certificate for Kafka
    */
   public record AccessKeyJson(
@@ -85,9 +86,11 @@ public final class AccountApi {
       Optional<Boolean> kafka) {}
 
   /**
-   * @param allow the only kind of work that the key may do; by default, the key has all rights of its account
+   * @param allow the only kind of work that the key may do; by default, the key has all rights of
+   *     its account
    * @param regions limits the permission in {@code allow} to these regions
-   * @param images limits the permission in {@code allow} to these names, as {@code web} or {@code ACCOUNT/web}
+   * @param images limits the permission in {@code allow} to these names, as {@code web} or {@code
+   *     ACCOUNT/web}
    * @param expiresInSeconds by default, the key does not expire
    * @param description up to 64 characters, such as the name of the key's host
    * @param kafka true for a Kafka producer: the key gets a certificate, and the account a topic
@@ -102,18 +105,22 @@ public final class AccountApi {
       Optional<Boolean> kafka) {}
 
   /**
-   * @param successor the key that replaces this one and inherits its holds. Without a successor, the key counts as stolen: the file checksums that its imports stated are no longer trusted, and retention keeps the older versions that its imports replaced
+   * @param successor the key that replaces this one and inherits its holds. Without a successor,
+   *     the key counts as stolen: the file checksums that its imports stated are no longer trusted,
+   *     and retention keeps the older versions that its imports replaced
    */
   public record DisableRequest(Optional<String> successor) {}
 
   /**
-   * @param imported the versions that were imported with this access key and are not withdrawn; for each name, the oldest first
+   * @param imported the versions that were imported with this access key and are not withdrawn; for
+   *     each name, the oldest first
    */
   public record DisabledAccessKey(String accessKeyId, List<ImportedVersion> imported) {}
 
   /**
    * @param version as {@code web:7}
-   * @param repeats an older version with the same build, which would be withdrawn together with this one
+   * @param repeats an older version with the same build, which would be withdrawn together with
+   *     this one
    */
   public record ImportedVersion(String version, Instant importedAt, Optional<String> repeats) {}
 
@@ -177,7 +184,8 @@ public final class AccountApi {
       Optional<String> pageSecret) {}
 
   /**
-   * @param linkToken signs a browser in to the console when it opens the address {@code /console/#/link/TOKEN}
+   * @param linkToken signs a browser in to the console when it opens the address {@code
+   *     /console/#/link/TOKEN}
    */
   public record SignInLinkJson(String linkToken, AccountId accountId, Instant expiresAt) {
     @Override

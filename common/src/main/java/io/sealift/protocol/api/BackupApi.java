@@ -24,7 +24,8 @@ public final class BackupApi {
       ApiRoute.post("/v1/recovery-key/check", Empty.class);
 
   /**
-   * @param recoveryKey the fingerprint of the cluster's recovery key; absent until the cluster has one
+   * @param recoveryKey the fingerprint of the cluster's recovery key; absent until the cluster has
+   *     one
    * @param checkedAt when an administrator first opened the backups with that key
    * @param running whether a backup that an administrator has asked for is still being made
    * @param machines the head office, and then each region that has a key ring
@@ -39,7 +40,8 @@ public final class BackupApi {
    * @param region absent for the head office
    * @param lastAt when the machine's last complete backup was stored
    * @param file that backup, on the coordinator's machine
-   * @param keptAt where other machines keep copies of the backup: regions, {@code head office}, or a directory
+   * @param keptAt where other machines keep copies of the backup: regions, {@code head office}, or
+   *     a directory
    * @param reason why the state is not {@code SAFE}
    */
   public record MachineBackupJson(
@@ -50,7 +52,8 @@ public final class BackupApi {
       List<String> keptAt,
       Optional<String> reason) {
     /**
-     * The head office's name in lists of machines. It contains a space, so it cannot equal a region id.
+     * The head office's name in lists of machines. It contains a space, so it cannot equal a region
+     * id.
      */
     public static final String HEAD_OFFICE = "head office";
 
@@ -120,7 +123,8 @@ public final class BackupApi {
   public record NewRecoveryKey(RecoveryKeys recoveryKeys, BackupSigner signer) {}
 
   /**
-   * @param proof a signature made with the recovery key, which shows that the administrator has that key
+   * @param proof a signature made with the recovery key, which shows that the administrator has
+   *     that key
    */
   public record RecoveryKeyProof(String proof) {}
 

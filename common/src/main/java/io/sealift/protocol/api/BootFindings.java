@@ -3,7 +3,8 @@ package io.sealift.protocol.api;
 import java.util.Optional;
 
 /**
- * The firmware and operating system that the importing client detected in its files. The coordinator cannot read disks, so it checks an import's boot facts only against these values.
+ * The firmware and operating system that the importing client detected in its files. The
+ * coordinator cannot read disks, so it checks an import's boot facts only against these values.
  *
  * @param onlyFirmware the only firmware that can boot the system disk; absent if the disk boots
  *     both ways, or is not understood

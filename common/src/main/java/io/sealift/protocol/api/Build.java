@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An image's digest together with its boot mode, architecture and platform. Two versions are equal if their builds are equal, so the same bytes with another boot mode are a different build.
+ * An image's digest together with its boot mode, architecture and platform. Two versions are equal
+ * if their builds are equal, so the same bytes with another boot mode are a different build.
  */
 public record Build(
     ImageDigest digest,
@@ -32,7 +33,10 @@ public record Build(
     return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
   }
 
-  /** Whether both builds have the same digest and boot facts. An omitted boot fact equals its default, and the platform's case is ignored. */
+  /**
+   * Whether both builds have the same digest and boot facts. An omitted boot fact equals its
+   * default, and the platform's case is ignored.
+   */
   public boolean isSameAs(Build other) {
     return normalized().equals(other.normalized());
   }

@@ -2,8 +2,8 @@ package io.sealift.protocol.api;
 
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.OfflinePeriod;
 import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.List;
@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The REST routes for the doctor's results and the logs of sites. A site's own texts are in quotation marks, because it
- * may be hostile.
+ * The REST routes for the doctor's results and the logs of sites. A site's own texts are in
+ * quotation marks, because it may be hostile.
  */
 @SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class DiagnosisApi {
@@ -22,8 +22,8 @@ public final class DiagnosisApi {
       ApiRoute.post("/v1/regions/:region/logs", Empty.class);
 
   /**
-   * @param waiting whether a running agent has not answered the last request for its log yet; true for at most a
-   *     minute
+   * @param waiting whether a running agent has not answered the last request for its log yet; true
+   *     for at most a minute
    * @param agents the last result of each agent, the newest first; at most 8
    */
   public record RegionLogsJson(RegionId region, boolean waiting, List<AgentLogJson> agents) {}
@@ -32,7 +32,8 @@ public final class DiagnosisApi {
    * @param online whether the agent works for the cluster now
    * @param answered whether this result answers the last request
    * @param at when the result reached the head office
-   * @param absences the agent's last five periods without contact to the head office, the oldest first
+   * @param absences the agent's last five periods without contact to the head office, the oldest
+   *     first
    * @param log the agent's recent log, the oldest line first
    */
   public record AgentLogJson(
@@ -63,11 +64,12 @@ public final class DiagnosisApi {
   }
 
   /**
-   * @param from when the agent lost contact with the head office, by the site's clock; accurate to about two minutes
+   * @param from when the agent lost contact with the head office, by the site's clock; accurate to
+   *     about two minutes
    * @param reason the cause in words
    */
   public record AbsenceJson(
-      OpenEnum<AwayPeriod.Cause> cause, Instant from, Instant until, String reason) {}
+      OpenEnum<OfflinePeriod.Cause> cause, Instant from, Instant until, String reason) {}
 
   private DiagnosisApi() {}
 }

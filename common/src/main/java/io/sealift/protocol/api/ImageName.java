@@ -33,7 +33,8 @@ public record ImageName(
   }
 
   /**
-   * Whether an access key's scope covers the image {@code owner/name}. A scope entry without an account matches only images of {@code holder}, the account of the access key.
+   * Whether an access key's scope covers the image {@code owner/name}. A scope entry without an
+   * account matches only images of {@code holder}, the account of the access key.
    *
    * @param scope empty for all names
    */

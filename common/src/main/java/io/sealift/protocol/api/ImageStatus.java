@@ -2,7 +2,10 @@ package io.sealift.protocol.api;
 
 /** Whether an image can be used, and if not, why. */
 public enum ImageStatus {
-  /** The replication rule has not created the image in this region yet. Appears only in a version's list of regions. */
+  /**
+   * The replication rule has not created the image in this region yet. Appears only in a version's
+   * list of regions.
+   */
   MISSING,
   WAITING,
   CREATING,

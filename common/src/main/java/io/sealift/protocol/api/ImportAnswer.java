@@ -22,7 +22,8 @@ import java.util.Optional;
  * @param notices lines for people, about a decision that may surprise them
  * @param unfinished the other imports of this name that have not ended in this region, the newest
  *     first
- * @param toSign the data that a publisher must sign; only in a check (a dry run of the import), and only if the disks are known
+ * @param toSign the data that a publisher must sign; only in a check (a dry run of the import), and
+ *     only if the disks are known
  */
 @RecordBuilder
 public record ImportAnswer(
@@ -57,12 +58,16 @@ public record ImportAnswer(
     UP_TO_DATE,
     /** A copy brings this version from another region. Follow its job. */
     COPIES,
-    /** The request has no disk digests, and the coordinator does not recognize the file. The client must hash the file's disks, and repeat the request with their digests. */
+    /**
+     * The request has no disk digests, and the coordinator does not recognize the file. The client
+     * must hash the file's disks, and repeat the request with their digests.
+     */
     DISKS_NEEDED
   }
 
   /**
-   * The data that a publisher must sign: the owner, number and build of the version that the import would produce now.
+   * The data that a publisher must sign: the owner, number and build of the version that the import
+   * would produce now.
    *
    * @param build with the boot facts that the version has or inherits
    * @param signers the fingerprints of the keys that have signed it already

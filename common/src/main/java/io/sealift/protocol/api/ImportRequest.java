@@ -31,8 +31,9 @@ import java.util.Optional;
  *     before
  * @param findings the import is refused if they contradict an inherited value, or if the disk
  *     cannot boot with {@code bootMode}
- * @param signature from {@code ssh-keygen -Y sign -n sealift}, over the {@code toSign} data that a dry run of the import has returned. If another import has taken that version number, the reason of the refusal is {@code
- *     SIGNATURE_MISMATCH}
+ * @param signature from {@code ssh-keygen -Y sign -n sealift}, over the {@code toSign} data that a
+ *     dry run of the import has returned. If another import has taken that version number, the
+ *     reason of the refusal is {@code SIGNATURE_MISMATCH}
  */
 @RecordBuilder
 public record ImportRequest(
@@ -61,7 +62,10 @@ public record ImportRequest(
     disks = List.copyOf(disks);
   }
 
-  /** Returns the digest of this request's disks together with its boot facts. The list of disks must not be empty. */
+  /**
+   * Returns the digest of this request's disks together with its boot facts. The list of disks must
+   * not be empty.
+   */
   public Build build() {
     return build(ImageDigest.of(disks.stream().map(Disk::digest).toList()));
   }

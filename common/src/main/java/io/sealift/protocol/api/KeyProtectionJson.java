@@ -22,6 +22,9 @@ public record KeyProtectionJson(
     long unprotectedSnapshots,
     List<UnprotectedImage> examples) {
 
-  /** An image that was created before its region used Vault, so the key ring alone can decrypt it. Its name ends with its version, as in {@code web:7}. */
+  /**
+   * An image that was created before its region used Vault, so the key ring alone can decrypt it.
+   * Its name ends with its version, as in {@code web:7}.
+   */
   public record UnprotectedImage(ImageId imageId, String name, AccountId owner) {}
 }

@@ -4,7 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The query parameters of a REST request that lists objects. Values are passed on as the user typed them: the coordinator validates them, and refuses unknown parameters.
+ * The query parameters of a REST request that lists objects. Values are passed on as the user typed
+ * them: the coordinator validates them, and refuses unknown parameters.
  */
 public record ListFilter(Map<String, String> parameters) {
   public static final ListFilter NONE = new ListFilter(Map.of());
@@ -47,7 +48,10 @@ public record ListFilter(Map<String, String> parameters) {
     return with("limit", most);
   }
 
-  /** Returns a copy with this query parameter set. A parameter has the same name as its command-line option. */
+  /**
+   * Returns a copy with this query parameter set. A parameter has the same name as its command-line
+   * option.
+   */
   public ListFilter with(String name, Object value) {
     Map<String, String> more = new TreeMap<>(parameters);
     more.put(name, value.toString());

@@ -25,7 +25,7 @@ public record NameJson(
     Optional<Rule> rule,
     List<ShareJson> shares,
     List<VersionJson> versions,
-    Optional<List<FollowApi.FollowerJson>> hosts)
+    Optional<List<HostReportApi.FollowerJson>> hosts)
     implements NameJsonBuilder.With {
 
   /**
@@ -84,7 +84,10 @@ public record NameJson(
    */
   public record TrustedKey(String fingerprint, String key, Optional<String> name) {}
 
-  /** Returns a copy in which {@code change} is applied to every suggested command ({@link Remedy}) of the versions. */
+  /**
+   * Returns a copy in which {@code change} is applied to every suggested command ({@link Remedy})
+   * of the versions.
+   */
   public NameJson mapRemedies(UnaryOperator<Remedy> change) {
     UnaryOperator<VersionJson.VersionCopy> ofCopy =
         copy -> copy.withRemedy(copy.remedy().map(change));

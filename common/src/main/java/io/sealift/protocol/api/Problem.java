@@ -49,7 +49,10 @@ public record Problem(
         .formatted(needsPerson() ? "Problem" : "Warning", message, times.apply(since));
   }
 
-  /** Returns the problem's details and the time at which its wait ends, as sentences for display. Empty if it has neither. */
+  /**
+   * Returns the problem's details and the time at which its wait ends, as sentences for display.
+   * Empty if it has neither.
+   */
   public Optional<String> explanation(Function<Instant, String> times) {
     Optional<String> wait = until.map(end -> "It waits until " + times.apply(end) + ".");
     return Stream.concat(detail.stream(), wait.stream()).reduce((a, b) -> a + " " + b);
@@ -75,7 +78,10 @@ public record Problem(
       Optional<RegionId> region,
       Optional<String> image)
       implements ProblemConsequenceBuilder.With {
-    /** Formats this consequence for display below its problem, for example {@code web:3 waits for it until tomorrow 08:50}. */
+    /**
+     * Formats this consequence for display below its problem, for example {@code web:3 waits for it
+     * until tomorrow 08:50}.
+     */
     public String line(Function<Instant, String> times) {
       return message + until.map(end -> " until " + times.apply(end)).orElse("") + ".";
     }

@@ -21,7 +21,10 @@ public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age)
     NEWER
   }
 
-  /** Describes a machine's Sealift release, with its age relative to the release of this process. Call it only at the head office. */
+  /**
+   * Describes a machine's Sealift release, with its age relative to the release of this process.
+   * Call it only at the head office.
+   */
   public static ProgramJson of(ProgramRelease program) {
     return new ProgramJson(
         program.version().text(), program.date().toString(), OpenEnum.of(ageOf(program)));

@@ -3,7 +3,10 @@ package io.sealift.protocol.api;
 import java.util.List;
 import java.util.Optional;
 
-/** The REST routes for the steps after a restore, or after the loss of the journal, a store or a key ring. */
+/**
+ * The REST routes for the steps after a restore, or after the loss of the journal, a store or a key
+ * ring.
+ */
 @SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class RecoveryApi {
   public static final ApiRoute<Empty, RestoreJson> GET_RESTORE =
@@ -19,22 +22,25 @@ public final class RecoveryApi {
 
   /**
    * @param dryRun report the differences, without changing anything
-   * @param adopt the catalogue entries in the store to accept although no coordinator has signed them: their ids from the report of an earlier rebuild,
-   *     or {@code all}
+   * @param adopt the catalogue entries in the store to accept although no coordinator has signed
+   *     them: their ids from the report of an earlier rebuild, or {@code all}
    */
   public record Rebuild(Optional<Boolean> dryRun, Optional<List<String>> adopt) {
     public static final String ALL = "all";
   }
 
   /**
-   * @param dryRun only list what accepting the region's current key ring would lose, without changing anything
+   * @param dryRun only list what accepting the region's current key ring would lose, without
+   *     changing anything
    */
   public record AcceptKeyRing(boolean dryRun) {}
 
   /**
    * @param except the access keys and shares that stay withdrawn, by {@code accessKeyId} and {@code
    *     share}
-   * @param onlyRegions true readmits only the suspended regions, and keeps access keys and shares suspended. Confirm again without this flag after those regions have reported, because they may know of revocations that the backup lacks
+   * @param onlyRegions true readmits only the suspended regions, and keeps access keys and shares
+   *     suspended. Confirm again without this flag after those regions have reported, because they
+   *     may know of revocations that the backup lacks
    */
   public record Confirmation(Optional<List<String>> except, Optional<Boolean> onlyRegions) {}
 

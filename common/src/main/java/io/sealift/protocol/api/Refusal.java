@@ -22,7 +22,9 @@ public record Refusal(
     INVALID,
     /** The sender is unknown, or the signature is wrong. */
     UNAUTHENTICATED,
-    /** The access key is valid, but suspended until an administrator confirms the cluster's restore. */
+    /**
+     * The access key is valid, but suspended until an administrator confirms the cluster's restore.
+     */
     SUSPENDED,
     /** A limit or a rule forbids the request. */
     FORBIDDEN,

@@ -24,7 +24,8 @@ public enum RefusalReason {
   INTERNAL(Code.INTERNAL, "%s"),
 
   MALFORMED_SIGNATURE(Code.UNAUTHENTICATED, "%s"),
-  // Unknown and disabled keys get the same text as a wrong secret, so that unauthenticated callers cannot learn which access keys exist.
+  // Unknown and disabled keys get the same text as a wrong secret, so that unauthenticated callers
+  // cannot learn which access keys exist.
   UNKNOWN_ACCESS_KEY(Code.UNAUTHENTICATED, RefusalReason.WRONG_KEY),
   DISABLED_ACCESS_KEY(Code.UNAUTHENTICATED, RefusalReason.WRONG_KEY),
   WRONG_KEY_OR_HOST(
@@ -170,7 +171,8 @@ public enum RefusalReason {
   }
 
   /**
-   * Returns the reason's name, if REST responses may show it. The remaining names are hidden, because they could reveal more than the error message does, such as which access keys exist.
+   * Returns the reason's name, if REST responses may show it. The remaining names are hidden,
+   * because they could reveal more than the error message does, such as which access keys exist.
    */
   public Optional<String> publishedName() {
     return switch (this) {

@@ -46,7 +46,10 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(RefusalReason.UNAVAILABLE, field, text);
   }
 
-  /** Returns the same refusal with a {@link Remedy}. Use it to suggest a command, instead of writing the command into the refusal's text. */
+  /**
+   * Returns the same refusal with a {@link Remedy}. Use it to suggest a command, instead of writing
+   * the command into the refusal's text.
+   */
   public final RefusedException remedy(String purpose, String command, Object... arguments) {
     return new RefusedException(refusal.with(Remedy.of(purpose, command, arguments)));
   }

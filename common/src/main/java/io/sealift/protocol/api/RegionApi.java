@@ -51,17 +51,19 @@ public final class RegionApi {
 
   /**
    * @param force true removes the region even if data would be lost
- */
+   */
   public record RemovalQuery(Optional<Boolean> force) {}
 
   /**
    * @param force true replaces the region's machine even if data would be lost
- * @param keyRingId the key ring that the new machine gets from a backup. If the region had a different key ring, its keys are declared lost
+   * @param keyRingId the key ring that the new machine gets from a backup. If the region had a
+   *     different key ring, its keys are declared lost
    */
   public record Replacement(Optional<Boolean> force, Optional<KeyRingId> keyRingId) {}
 
   /**
-   * @param remaining a command that an administrator must still run to end the region's access to Kafka
+   * @param remaining a command that an administrator must still run to end the region's access to
+   *     Kafka
    */
   public record RemovedRegion(RegionId region, Optional<String> remaining) {}
 

@@ -8,8 +8,8 @@ import java.util.Optional;
  * New settings of a region. Absent values remain unchanged.
  *
  * @param via the hub from which the region fetches, or "none"
- * @param maxBytesPerSecond what the region may receive outside the time windows of its bandwidth calendar: 0 for nothing, or at
- *     least 65536
+ * @param maxBytesPerSecond what the region may receive outside the time windows of its bandwidth
+ *     calendar: 0 for nothing, or at least 65536
  * @param unlimited true removes that limit
  * @param windows replace all windows; at most 50
  * @param zone the time zone of the windows

@@ -52,7 +52,10 @@ public record Remedy(String purpose, String command, List<String> arguments) {
     return TAKES_ACCOUNT.matcher(command).matches();
   }
 
-  /** Returns this command with {@code --account OWNER} added, so that an administrator can run it for the owner. Commands that do not take the option stay unchanged. */
+  /**
+   * Returns this command with {@code --account OWNER} added, so that an administrator can run it
+   * for the owner. Commands that do not take the option stay unchanged.
+   */
   public Remedy forAccount(Object owner) {
     if (!takesAccount(command) || arguments.contains(ACCOUNT)) {
       return this;

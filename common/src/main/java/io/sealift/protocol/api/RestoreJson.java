@@ -37,14 +37,16 @@ public record RestoreJson(
     Optional<List<RecoveredRevocation>> recovered,
     Optional<List<String>> doubtful) {
   /**
-   * An access key, share or version that was revoked after the backup was made. A site has proved the revocation, so it stays in effect after the restore.
+   * An access key, share or version that was revoked after the backup was made. A site has proved
+   * the revocation, so it stays in effect after the restore.
    *
    * @param kind {@code access key}, {@code share} or {@code version}
    */
   public record RecoveredRevocation(String kind, String name, RegionId provedBy) {}
 
   /**
-   * A replication rule that releases and deletes nothing until an administrator confirms the restore.
+   * A replication rule that releases and deletes nothing until an administrator confirms the
+   * restore.
    *
    * @param waiting the versions that it may release then
    * @param expiring the versions that it deletes after these releases and its grace period
@@ -66,7 +68,10 @@ public record RestoreJson(
   public record RegionComparison(
       RegionId region, boolean compared, Optional<OperationJson> operation) {}
 
-  /** An access key that was enabled in the restored backup, and is suspended until an administrator confirms it. */
+  /**
+   * An access key that was enabled in the restored backup, and is suspended until an administrator
+   * confirms it.
+   */
   public record SuspendedAccessKey(
       String accessKeyId,
       AccountId accountId,

@@ -9,7 +9,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The REST routes for joining a site to the cluster, for certificates, and for a coordinator's health checks. */
+/**
+ * The REST routes for joining a site to the cluster, for certificates, and for a coordinator's
+ * health checks.
+ */
 @SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class SiteApi {
   public static final ApiRoute<Empty, CertificatesJson> LIST_CERTIFICATES =
@@ -38,7 +41,8 @@ public final class SiteApi {
   /**
    * @param certificates the certificates of the cluster's authority, in PEM
    * @param kafka the brokers' addresses, which a site needs after the head office has moved
-   * @param recoveryKeys the public recovery keys, for a site to encrypt its backups to; absent until the cluster has a recovery key
+   * @param recoveryKeys the public recovery keys, for a site to encrypt its backups to; absent
+   *     until the cluster has a recovery key
    */
   public record AuthorityJson(
       String certificates, String kafka, Optional<RecoveryKeys> recoveryKeys) {}
@@ -62,7 +66,8 @@ public final class SiteApi {
 
   /**
    * @param expiresInSeconds how long the join token is valid: 1 to 3600, by default 3600
-   * @param keyRing a backup of the region's key ring for the joining machine, encrypted with a key that serves only this join, in base64
+   * @param keyRing a backup of the region's key ring for the joining machine, encrypted with a key
+   *     that serves only this join, in base64
    * @param imagesOf the account whose images the machine's login can pull in the region; by default
    *     the region's last choice or else the caller's, and {@code none} for no login
    */
@@ -72,7 +77,8 @@ public final class SiteApi {
   }
 
   /**
-   * The part of a join request that asks for an access key, with which the machine can pull images. The key can be created only at the first use of the join token.
+   * The part of a join request that asks for an access key, with which the machine can pull images.
+   * The key can be created only at the first use of the join token.
    *
    * @param secret for a new key: 40 random lower-case letters or digits. No response contains it,
    *     because the agent could repeat the request
@@ -86,7 +92,8 @@ public final class SiteApi {
   }
 
   /**
-   * @param publicKey the joining machine's public key, for its certificate: P-256, X.509 encoding in base64
+   * @param publicKey the joining machine's public key, for its certificate: P-256, X.509 encoding
+   *     in base64
    */
   public record Joining(String token, String publicKey, Optional<JoiningLogin> login) {
     @Override
@@ -117,7 +124,8 @@ public final class SiteApi {
   /**
    * @param certificate the joined machine's new certificate, in PEM
    * @param keyRing the encrypted key ring backup that was supplied when the join token was created
-   * @param accessKeyId the machine's access key: the existing one that the join request named, or a new one with the request's secret
+   * @param accessKeyId the machine's access key: the existing one that the join request named, or a
+   *     new one with the request's secret
    */
   public record JoinedJson(
       RegionId region,

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * What a host saves, so that it can use its site without a coordinator.
  *
- * @param session the caller, as {@code GET /v1/session} describes it
+ * @param session the caller, as {@code GET /v1/sessions/current} describes it
  * @param signingKeys the coordinators' Ed25519 keys, which sign each image in a site's view
  * @param sites the regions in the caller's scope
  */

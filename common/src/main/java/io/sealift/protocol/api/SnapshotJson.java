@@ -15,7 +15,8 @@ import java.util.Optional;
  *
  * @param statusReason why a finished snapshot cannot be used
  * @param storedBytes the size of its files, which are compressed
- * @param digest names its plain bytes. Until its import has ended, it is the importing client's unverified claim
+ * @param digest names its plain bytes. Until its import has ended, it is the importing client's
+ *     unverified claim
  * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
  * @param imageIds the images that use the snapshot
  */
@@ -50,7 +51,9 @@ public record SnapshotJson(
     KEY_MISSING,
     /** A file of the snapshot is missing or was altered. */
     DAMAGED,
-    /** The region's store does not have the snapshot, or an administrator has declared its key lost. */
+    /**
+     * The region's store does not have the snapshot, or an administrator has declared its key lost.
+     */
     LOST;
   }
 }

@@ -14,7 +14,10 @@ public enum TargetStateName {
   CREATE_FAILED,
   CANCELLED;
 
-  /** Returns the constant that corresponds to a record class with which the journal stores a target's state. */
+  /**
+   * Returns the constant that corresponds to a record class with which the journal stores a
+   * target's state.
+   */
   public static TargetStateName of(Class<?> typeOfState) {
     return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
   }

@@ -26,7 +26,8 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
       OpenEnum<TargetStateName> state, Instant at, Optional<OpenEnum<FailureCode>> code) {}
 
   /**
-   * A target's throughput over time: the plain bytes copied in each interval of {@code stepSeconds}.
+   * A target's throughput over time: the plain bytes copied in each interval of {@code
+   * stepSeconds}.
    *
    * @param since start of the first interval
    */

@@ -105,7 +105,8 @@ public final class VersionApi {
 
   /**
    * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
-   * @param force true allows releasing a version that required regions lack, withdrawing the latest version although no earlier one is complete, and withdrawing a digest that no version has
+   * @param force true allows releasing a version that required regions lack, withdrawing the latest
+   *     version although no earlier one is complete, and withdrawing a digest that no version has
    */
   public record VersionChange(String image, Optional<Boolean> force) {}
 
@@ -143,13 +144,18 @@ public final class VersionApi {
    */
   public record ImageFound(ImageJson image, List<ImageJson> copies, Optional<String> notice) {}
 
-  /** Adds and removes accounts with which an image is shared. Each list has up to 10 accounts, and at least one list must have one. */
+  /**
+   * Adds and removes accounts with which an image is shared. Each list has up to 10 accounts, and
+   * at least one list must have one.
+   */
   public record ImageShares(
       Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
 
   /**
-   * Adds and removes accounts with which a name, version or image is shared. Each list has up to 10 accounts, and at least one list must have one.
- * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
+   * Adds and removes accounts with which a name, version or image is shared. Each list has up to 10
+   * accounts, and at least one list must have one.
+   *
+   * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
    *     image
    */
   public record ShareChange(
@@ -161,7 +167,8 @@ public final class VersionApi {
   public record ShareDrop(String image) {}
 
   /**
-   * @param image the object of the changed shares: a name, a version as {@code web:7}, or an image id
+   * @param image the object of the changed shares: a name, a version as {@code web:7}, or an image
+   *     id
    */
   public record SharesChanged(String image) {}
 

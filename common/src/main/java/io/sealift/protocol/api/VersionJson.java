@@ -50,7 +50,9 @@ public record VersionJson(
      * The rule requires a signature that the version lacks, so it is neither copied nor released.
      */
     UNSIGNED,
-    /** The version waits for its copies to start, because an older version is still being copied. */
+    /**
+     * The version waits for its copies to start, because an older version is still being copied.
+     */
     WAITING,
     /** The version is being copied for its release. */
     CANDIDATE,

@@ -22,7 +22,8 @@ public record AgentErrorResponse(FailureCode code, String message) {
    */
   public static AgentErrorResponse read(String body) throws IOException {
     try {
-      Fields fields = PeerJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);
+      Fields fields =
+          ForwardCompatibleJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);
       return new AgentErrorResponse(fields.code(), fields.message().orElse(""));
     } catch (NewerReleaseException e) {
       return new AgentErrorResponse(

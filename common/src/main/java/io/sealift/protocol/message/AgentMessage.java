@@ -2,7 +2,7 @@ package io.sealift.protocol.message;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -32,13 +32,14 @@ public sealed interface AgentMessage extends RegionMessage {
   Duration RESTING_REPEAT = Duration.ofHours(1);
 
   /**
-   * The seconds of silence after which other agents treat an agent as gone. It is long enough that a short outage does not affect them.
+   * The seconds of silence after which other agents treat an agent as gone. It is long enough that
+   * a short outage does not affect them.
    */
   int ADDRESS_SILENCE_SECONDS = 75;
 
   /**
-   * How many rate-limited attempts an agent may run in addition to those in its regular slots. They mostly wait,
-   * so they need memory but little processor time.
+   * How many rate-limited attempts an agent may run in addition to those in its regular slots. They
+   * mostly wait, so they need memory but little processor time.
    */
   int LIMITED_BESIDE_SLOTS = 3;
 
@@ -62,7 +63,8 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param resting whether the agent takes tasks only after a roll call
    * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
    * @param sealBytesPerSecond measured by the self-test at start
-   * @param seen the state of the journal that the agent's view shows. A head office that has lost newer journal records detects the loss by it, before it uses the agent
+   * @param seen the state of the journal that the agent's view shows. A head office that has lost
+   *     newer journal records detects the loss by it, before it uses the agent
    */
   @RecordBuilder
   record AgentRegistered(
@@ -86,7 +88,7 @@ public sealed interface AgentMessage extends RegionMessage {
       StoreStatus storeStatus,
       KeyProtection keyProtection,
       Instant at,
-      Optional<SignedPosition> seen,
+      Optional<SignedJournalPosition> seen,
       Optional<OtherAddresses> others)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
@@ -106,8 +108,8 @@ public sealed interface AgentMessage extends RegionMessage {
       return resting ? RESTING_SILENCE : SILENCE;
     }
 
-    public AgentName name() {
-      return new AgentName(region, agentId);
+    public QualifiedAgentId name() {
+      return new QualifiedAgentId(region, agentId);
     }
   }
 
@@ -120,17 +122,19 @@ public sealed interface AgentMessage extends RegionMessage {
    */
   record StoreOffered(AgentId agentId, RegionId region, Optional<StoreIdentity> store, Instant at)
       implements AgentMessage {
-    public AgentName name() {
-      return new AgentName(region, agentId);
+    public QualifiedAgentId name() {
+      return new QualifiedAgentId(region, agentId);
     }
   }
 
   /**
-   * A machine's request for the exclusive use of an agent id, which keeps a cloned machine from running as the same agent. It is repeated each second, until a coordinator approves it.
+   * A machine's request for the exclusive use of an agent id, which keeps a cloned machine from
+   * running as the same agent. It is repeated each second, until a coordinator approves it.
    *
    * @param machine identifies the machine, and differs between a clone and its original
    * @param address the machine's own address, for messages
-   * @param heldAt the address of the machine that already uses the id, if an earlier request was refused. It tells even a restarted coordinator that the sender is a clone
+   * @param heldAt the address of the machine that already uses the id, if an earlier request was
+   *     refused. It tells even a restarted coordinator that the sender is a clone
    */
   record IdClaimed(
       AgentId agentId, RegionId region, String machine, Endpoint address, Optional<Endpoint> heldAt)
@@ -161,8 +165,9 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
-   * Reports which view the agent serves, and the address and public key with which hosts reach and authenticate it. Sent after each change, and then
-   * every minute. The record stays when the agent stops.
+   * Reports which view the agent serves, and the address and public key with which hosts reach and
+   * authenticate it. Sent after each change, and then every minute. The record stays when the agent
+   * stops.
    *
    * @param publicKey Ed25519; it lasts across restarts
    * @param viewId the saved view, which also holds after a restart; empty before the first view
@@ -196,10 +201,10 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
-   * The results of probing the network links to all regions that the agent's region fetches from. One agent of each region sends
-   * it.
+   * The results of probing the network links to all regions that the agent's region fetches from.
+   * One agent of each region sends it.
    */
-  record LinksProbed(AgentId agentId, RegionId region, List<LinkProbe> links)
+  record LinksProbed(AgentId agentId, RegionId region, List<LinkProbeResult> links)
       implements AgentMessage {}
 
   /**
@@ -207,8 +212,10 @@ public sealed interface AgentMessage extends RegionMessage {
    * failure have 32 hexadecimal digits.
    *
    * @param bootId shows whether the site is on the head office's machine
-   * @param recoveryKey the fingerprint of the recovery key that the site trusts; absent until there is one
-   * @param keyRing a hash that changes with the key ring; absent while the ring is missing or outdated
+   * @param recoveryKey the fingerprint of the recovery key that the site trusts; absent until there
+   *     is one
+   * @param keyRing a hash that changes with the key ring; absent while the ring is missing or
+   *     outdated
    * @param held the site's newest backup of the head office
    * @param receiving the id of the head office's backup that the site is receiving now
    * @param receivedBytes of that backup
@@ -235,7 +242,10 @@ public sealed interface AgentMessage extends RegionMessage {
     }
   }
 
-  /** Identifies a backup of the head office that a site stores: a hash of the backed-up state, and when the backup was made. */
+  /**
+   * Identifies a backup of the head office that a site stores: a hash of the backed-up state, and
+   * when the backup was made.
+   */
   record HeldBackup(String state, Instant at) {}
 
   /**
@@ -263,7 +273,7 @@ public sealed interface AgentMessage extends RegionMessage {
       RegionId region,
       long request,
       List<CheckResult> checks,
-      List<AwayPeriod> absences,
+      List<OfflinePeriod> absences,
       List<UntrustedText> log)
       implements AgentMessage {
     public static final int MAX_CHECKS = 40;

@@ -1,7 +1,7 @@
 package io.sealift.protocol.message;
 
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -30,7 +30,10 @@ public class AgentRegistry {
   // The agents of each region, ordered by the time of their last registration.
   private final Map<RegionId, Map<AgentId, LastRegistration>> regions = new TreeMap<>();
 
-  /** For each region that was removed or got a new machine, the time before which its agents' registrations are ignored. */
+  /**
+   * For each region that was removed or got a new machine, the time before which its agents'
+   * registrations are ignored.
+   */
   private final Map<RegionId, Instant> admitted = new HashMap<>();
 
   private final Map<RegionId, UpgradeNeeded> unusable = new HashMap<>();
@@ -62,14 +65,20 @@ public class AgentRegistry {
     }
   }
 
-  /** Records that a region has sent a message that needs a newer Sealift release, so that users see the need for an upgrade instead of an offline region. */
+  /**
+   * Records that a region has sent a message that needs a newer Sealift release, so that users see
+   * the need for an upgrade instead of an offline region.
+   */
   public synchronized void recordNewerRelease(
       RegionId region, NewerReleaseException why, Instant at) {
     String reason = "for region %s, the head office %s".formatted(region, why.getMessage());
     unusable.put(region, new UpgradeNeeded(reason, at));
   }
 
-  /** Returns a message that names the release to upgrade to, if the region has recently sent messages that this release cannot read. */
+  /**
+   * Returns a message that names the release to upgrade to, if the region has recently sent
+   * messages that this release cannot read.
+   */
   public synchronized Optional<String> needsUpgrade(RegionId region, Instant now) {
     return Optional.ofNullable(unusable.get(region))
         .filter(last -> admits(region, last.at()))
@@ -91,8 +100,11 @@ public class AgentRegistry {
     return isGone;
   }
 
-  /** Records that an agent does not answer, by backdating its last registration to {@code time}. Its next registration undoes this. */
-  public synchronized void silentSince(AgentName agent, Instant time) {
+  /**
+   * Records that an agent does not answer, by backdating its last registration to {@code time}. Its
+   * next registration undoes this.
+   */
+  public synchronized void silentSince(QualifiedAgentId agent, Instant time) {
     Map<AgentId, LastRegistration> known = regions.getOrDefault(agent.region(), new HashMap<>());
     known.computeIfPresent(
         agent.agentId(),
@@ -103,7 +115,8 @@ public class AgentRegistry {
   }
 
   /**
-   * Records that a roll call was sent to the region. Its resting agents must now register within the short timeout of busy agents, or they count as gone.
+   * Records that a roll call was sent to the region. Its resting agents must now register within
+   * the short timeout of busy agents, or they count as gone.
    *
    * @return whether any resting agent was not called yet
    */
@@ -142,7 +155,10 @@ public class AgentRegistry {
     return Instant.MAX.equals(admitted.get(region));
   }
 
-  /** Whether to accept a message that the region sent at this time. Messages from before the region's removal, or the replacement of its machine, are ignored. */
+  /**
+   * Whether to accept a message that the region sent at this time. Messages from before the
+   * region's removal, or the replacement of its machine, are ignored.
+   */
   public synchronized boolean admits(RegionId region, Instant at) {
     return !at.isBefore(admitted.getOrDefault(region, Instant.MIN));
   }
@@ -151,12 +167,12 @@ public class AgentRegistry {
     return admits(heard.agent().region(), heard.at());
   }
 
-  public synchronized void left(AgentName agent) {
+  public synchronized void left(QualifiedAgentId agent) {
     unusable.remove(agent.region());
     Optional.ofNullable(regions.get(agent.region())).ifPresent(all -> all.remove(agent.agentId()));
   }
 
-  public synchronized Optional<LastRegistration> find(AgentName agent) {
+  public synchronized Optional<LastRegistration> find(QualifiedAgentId agent) {
     return Optional.ofNullable(regions.getOrDefault(agent.region(), Map.of()).get(agent.agentId()))
         .filter(this::counts);
   }

@@ -74,7 +74,9 @@ public record CommittedSnapshot(
   }
 
   /**
-   * Whether a disk of this size can have these segments and sizes. The check is needed because an untrusted region reports these values, and they decide the tasks and the reserved space in other regions.
+   * Whether a disk of this size can have these segments and sizes. The check is needed because an
+   * untrusted region reports these values, and they decide the tasks and the reserved space in
+   * other regions.
    */
   public boolean fits(SnapshotGeometry geometry) {
     return dataSegments.length() == 2 * BlockBitmap.bytesFor(geometry.segmentCount())

@@ -33,7 +33,8 @@ public record CopyTargetRequest(
     @JsonView(Hint.class) Optional<String> baseId)
     implements CopyTargetRequestBuilder.With {
   /**
-   * A Jackson view that marks request fields which do not affect the resulting image. A retry with the same request token may change these fields, and still counts as the same request.
+   * A Jackson view that marks request fields which do not affect the resulting image. A retry with
+   * the same request token may change these fields, and still counts as the same request.
    */
   public interface Hint {}
 

@@ -3,12 +3,12 @@ package io.sealift.protocol.message;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
 import io.sealift.model.ClusterId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.IdFormat;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ReleaseNumber;
@@ -47,8 +47,10 @@ public sealed interface DirectiveMessage {
    * @param publicKey Ed25519, X.509 encoding in base64
    * @param at the monotonic time by which tickets expire
    * @param wallClock the coordinator's time of day; absent if it is about {@code at}
-   * @param confirmed a time that has certainly been reached, even if the wall clock has jumped ahead; absent if it equals the wall clock
-   * @param release the coordinator's Sealift release, so that a newer agent can avoid messages that the coordinator cannot read
+   * @param confirmed a time that has certainly been reached, even if the wall clock has jumped
+   *     ahead; absent if it equals the wall clock
+   * @param release the coordinator's Sealift release, so that a newer agent can avoid messages that
+   *     the coordinator cannot read
    */
   record TicketKey(
       String coordinatorId,
@@ -62,13 +64,15 @@ public sealed interface DirectiveMessage {
     public static final String KIND = "ticket-key/";
 
     /**
-     * A silent coordinator's public key for tickets is removed after another coordinator has published its own key this many times, once per minute.
+     * A silent coordinator's public key for tickets is removed after another coordinator has
+     * published its own key this many times, once per minute.
      */
     public static final int MISSED_ANNOUNCEMENTS = 6;
 
     /**
-     * Returns a copy with the wall-clock time {@code now}, and with {@code sure}, a time that has certainly been reached even if the clock has jumped ahead. Redundant times are left out,
-     * so that the usual message stays small.
+     * Returns a copy with the wall-clock time {@code now}, and with {@code sure}, a time that has
+     * certainly been reached even if the clock has jumped ahead. Redundant times are left out, so
+     * that the usual message stays small.
      */
     public TicketKey with(Instant now, Instant sure) {
       Optional<Instant> wall =
@@ -153,8 +157,10 @@ public sealed interface DirectiveMessage {
    * A key as the journal knows it. Agents compare their key ring with it.
    *
    * @param description the key's metadata, without the owner's free-text description
-   * @param lostVersions the key versions that an administrator has declared lost. Their numbers are never used again
-   * @param givenUpAt when keys of the region were last declared lost. This record is valid only while {@link KeyRingAccepted} has the same time
+   * @param lostVersions the key versions that an administrator has declared lost. Their numbers are
+   *     never used again
+   * @param givenUpAt when keys of the region were last declared lost. This record is valid only
+   *     while {@link KeyRingAccepted} has the same time
    */
   record KeyKnown(
       KeyDescription description, List<Integer> lostVersions, Optional<Instant> givenUpAt)
@@ -203,16 +209,19 @@ public sealed interface DirectiveMessage {
     }
 
     /** Returns the agent that a record's key names; empty for the keys of other directives. */
-    public static Optional<AgentName> agentOf(String key) {
+    public static Optional<QualifiedAgentId> agentOf(String key) {
       if (!key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME)) {
         return Optional.empty();
       }
       String[] parts = key.split("/", -1);
-      return Optional.of(new AgentName(new RegionId(parts[1]), new AgentId(parts[2])));
+      return Optional.of(new QualifiedAgentId(new RegionId(parts[1]), new AgentId(parts[2])));
     }
   }
 
-  /** The region was removed from the cluster, so all other agents must refuse its agents. The record is removed if the name is added again. */
+  /**
+   * The region was removed from the cluster, so all other agents must refuse its agents. The record
+   * is removed if the name is added again.
+   */
   record RegionRemoved(RegionId region) implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */
     public static final String KIND = "removed/";

@@ -34,7 +34,8 @@ final class InterningDeserializer extends DelegatingDeserializer {
 
   private record Value(String text, Object object) {}
 
-  // The cache needs no lock: its entries are immutable, and an entry that a race overwrites is simply parsed again.
+  // The cache needs no lock: its entries are immutable, and an entry that a race overwrites is
+  // simply parsed again.
   private final @Nullable Value[] recent;
 
   private InterningDeserializer(JsonDeserializer<?> reader, @Nullable Value[] recent) {
@@ -43,7 +44,8 @@ final class InterningDeserializer extends DelegatingDeserializer {
   }
 
   static Module module() {
-    // Keep one cache per type, because Jackson may create a separate deserializer for each field of that type.
+    // Keep one cache per type, because Jackson may create a separate deserializer for each field of
+    // that type.
     Map<Class<?>, @Nullable Value[]> types = new ConcurrentHashMap<>();
     return new SimpleModule()
         .setDeserializerModifier(

@@ -4,18 +4,23 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The journal's current state and the terms that led to it, like Kafka's list of leader epochs. A term is a period in which one coordinator owned the engine. Sites and the head office use {@link #lacks} to detect that the journal has lost decisions which they have already seen.
+ * The journal's current state and the terms that led to it, like Kafka's list of leader epochs. A
+ * term is a period in which one coordinator owned the engine. Sites and the head office use {@link
+ * #lacks} to detect that the journal has lost decisions which they have already seen.
  *
  * @param earlier the ended terms, the oldest first
  */
 public record JournalHistory(JournalPosition end, List<Term> earlier) {
   /**
-   * The maximum number of terms (periods in which one coordinator owned the engine) that a history keeps. Older ones are dropped, because each view carries the
-   * whole list.
+   * The maximum number of terms (periods in which one coordinator owned the engine) that a history
+   * keeps. Older ones are dropped, because each view carries the whole list.
    */
   public static final int MOST_TERMS = 100;
 
-  /** The time in which one coordinator owned the engine, and the journal's last revision in that time. */
+  /**
+   * The time in which one coordinator owned the engine, and the journal's last revision in that
+   * time.
+   */
   public record Term(String id, long revision) {}
 
   public JournalHistory {
@@ -24,13 +29,16 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
   }
 
   /**
-   * Whether this journal has lost decisions: true if {@code seen}, a state of the journal that a site or coordinator has observed, is not part of this history. States from before the last restore give false, because the restore has already handled that loss.
+   * Whether this journal has lost decisions: true if {@code seen}, a state of the journal that a
+   * site or coordinator has observed, is not part of this history. States from before the last
+   * restore give false, because the restore has already handled that loss.
    */
   public boolean lacks(JournalPosition seen) {
     if (seen.journal() != end.journal()) {
       return seen.journal() > end.journal();
     }
-    // Do not report a loss if the seen state is older than all that this truncated history keeps, as happens when a site was offline for long.
+    // Do not report a loss if the seen state is older than all that this truncated history keeps,
+    // as happens when a site was offline for long.
     boolean mayBeDropped =
         earlier.size() == MOST_TERMS && seen.revision() < earlier.get(0).revision();
     return !mayBeDropped

@@ -12,7 +12,10 @@ import java.util.Optional;
  * @param revision grows with each change that may concern a view
  */
 public record JournalPosition(long journal, String term, long revision) {
-  /** The initial position, before any decision. It is part of every journal's history, so it never indicates lost decisions. */
+  /**
+   * The initial position, before any decision. It is part of every journal's history, so it never
+   * indicates lost decisions.
+   */
   public static final JournalPosition START = new JournalPosition(-1, "", 0);
 
   public JournalPosition {

@@ -116,7 +116,8 @@ public final class JsonErrorMessages {
         : "text";
   }
 
-  // Whether the type is a record that wraps a single string, such as an id. JSON has such a record as a plain string.
+  // Whether the type is a record that wraps a single string, such as an id. JSON has such a record
+  // as a plain string.
   private static boolean isText(Class<?> target) {
     return target.isRecord()
         && target.getRecordComponents().length == 1

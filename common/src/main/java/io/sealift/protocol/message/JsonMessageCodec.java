@@ -16,8 +16,8 @@ import java.util.Optional;
  * Unknown versions are refused. Safe for use by many threads.
  *
  * <p>Messages from users are read strictly: an unknown field may be an instruction, which must not
- * be ignored. Messages between roles follow {@link PeerJson}, because the sender may run a newer
- * release.
+ * be ignored. Messages between roles follow {@link ForwardCompatibleJson}, because the sender may
+ * run a newer release.
  *
  * @param <M> the family
  */
@@ -43,16 +43,21 @@ public final class JsonMessageCodec<M> {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), false);
   }
 
-  /** Creates a codec that refuses a peer's message with unknown fields, and reports that it needs a newer release. */
+  /**
+   * Creates a codec that refuses a peer's message with unknown fields, and reports that it needs a
+   * newer release.
+   */
   public static <M> JsonMessageCodec<M> whole(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), true);
   }
 
   /**
-   * Creates a codec for texts that only {@link #encode} writes. It refuses unknown fields, but does not look for duplicate fields, because that check takes a tenth of the decoding time.
+   * Creates a codec for texts that only {@link #encode} writes. It refuses unknown fields, but does
+   * not look for duplicate fields, because that check takes a tenth of the decoding time.
    */
   public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> family) {
-    // Build a new parser factory, because ObjectReader.without cannot switch off duplicate detection.
+    // Build a new parser factory, because ObjectReader.without cannot switch off duplicate
+    // detection.
     JsonFactory parsers =
         StrictJson.mapper()
             .getFactory()
@@ -62,7 +67,10 @@ public final class JsonMessageCodec<M> {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family).with(parsers), true);
   }
 
-  /** Creates a codec that ignores unknown fields, for messages from peers that may run a newer release. */
+  /**
+   * Creates a codec that ignores unknown fields, for messages from peers that may run a newer
+   * release.
+   */
   public static <M> JsonMessageCodec<M> lenient(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.lenient(family), true);
   }
@@ -93,7 +101,7 @@ public final class JsonMessageCodec<M> {
       }
       JsonNode version = object.remove(VERSION_FIELD);
       if (isFromPeer && version != null && version.isInt() && version.intValue() > VERSION) {
-        PeerJson.requireRelease(bytes);
+        ForwardCompatibleJson.requireRelease(bytes);
         throw new NewerReleaseException(Optional.empty());
       }
       if (version == null || !version.isInt() || version.intValue() != VERSION) {
@@ -123,10 +131,11 @@ public final class JsonMessageCodec<M> {
 
   @SuppressWarnings("unchecked") // The reader was created for the type M.
   private M read(byte[] fields) throws IOException {
-    return isFromPeer ? (M) PeerJson.read(fields, reader) : reader.readValue(fields);
+    return isFromPeer ? (M) ForwardCompatibleJson.read(fields, reader) : reader.readValue(fields);
   }
 
-  // Strips the version field from the start of a message. The rest can then be parsed directly, without a JSON tree, in half the time.
+  // Strips the version field from the start of a message. The rest can then be parsed directly,
+  // without a JSON tree, in half the time.
   private static byte[] withoutVersion(byte[] bytes) {
     byte[] fields = Arrays.copyOfRange(bytes, START.length - 1, bytes.length);
     fields[0] = '{';

@@ -47,7 +47,9 @@ public record KeyDescription(
     return withVersion(other.version).withRotation(other.rotation);
   }
 
-  /** Returns a copy in which a scheduled deletion is postponed to this time, if it was due earlier. */
+  /**
+   * Returns a copy in which a scheduled deletion is postponed to this time, if it was due earlier.
+   */
   public KeyDescription notDeletedBefore(Instant time) {
     return deletionAt.filter(time::isAfter).isEmpty()
         ? this

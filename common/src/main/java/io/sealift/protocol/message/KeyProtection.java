@@ -13,7 +13,11 @@ public record KeyProtection(Kind kind, Optional<UntrustedText> problem) {
   public static final KeyProtection DEFAULT =
       new KeyProtection(Kind.PASSWORD_FILE, Optional.empty());
 
-  /** How a region's keys are protected, from weakest to strongest: by a key ring password from a file, a systemd credential or a command, or by Vault, which encrypts each wrapped data key once more. */
+  /**
+   * How a region's keys are protected, from weakest to strongest: by a key ring password from a
+   * file, a systemd credential or a command, or by Vault, which encrypts each wrapped data key once
+   * more.
+   */
   public enum Kind {
     PASSWORD_FILE,
     CREDENTIAL,

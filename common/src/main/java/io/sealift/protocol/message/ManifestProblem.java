@@ -6,7 +6,8 @@ import io.sealift.model.SnapshotId;
 import java.util.Optional;
 
 /**
- * A snapshot in a store with a manifest that is missing or unreadable, and the reason in one line for people.
+ * A snapshot in a store with a manifest that is missing or unreadable, and the reason in one line
+ * for people.
  *
  * @param code {@code SOURCE_GONE} if it has no manifest, {@code SOURCE_CORRUPT} if its manifest is
  *     damaged. With any other code, the snapshot may be intact

@@ -14,7 +14,10 @@ public class MessageFormatException extends Exception {
     super(reason, cause);
   }
 
-  /** Returns the cause if the message was refused only because it needs a newer Sealift release; otherwise empty. */
+  /**
+   * Returns the cause if the message was refused only because it needs a newer Sealift release;
+   * otherwise empty.
+   */
   public Optional<NewerReleaseException> newer() {
     return NewerReleaseException.in(this);
   }

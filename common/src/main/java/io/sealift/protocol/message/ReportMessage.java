@@ -122,7 +122,10 @@ public sealed interface ReportMessage extends RegionMessage {
     }
   }
 
-  /** The result of checking snapshots for damage. Snapshots that {@code problems} does not list are intact. */
+  /**
+   * The result of checking snapshots for damage. Snapshots that {@code problems} does not list are
+   * intact.
+   */
   record SnapshotsVerified(
       TaskHeader head,
       AttemptId attempt,
@@ -139,16 +142,16 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * A key was created or changed, and its new state is saved in the key ring. Also sent for keys that a region creates by itself,
-   * with a task id from the agent.
+   * A key was created or changed, and its new state is saved in the key ring. Also sent for keys
+   * that a region creates by itself, with a task id from the agent.
    */
   record KeyChanged(TaskHeader head, AttemptId attempt, AgentId agentId, KeyDescription key)
       implements AttemptReport {}
 
   /**
-   * One page of the list of a region's keys and stored snapshots, which an agent sends for a rebuild. The pages of an attempt are
-   * in the order of the snapshots' ids. Each snapshot is either in {@code snapshots} or in {@code
-   * problems}.
+   * One page of the list of a region's keys and stored snapshots, which an agent sends for a
+   * rebuild. The pages of an attempt are in the order of the snapshots' ids. Each snapshot is
+   * either in {@code snapshots} or in {@code problems}.
    *
    * @param after the last snapshot before this page. The store has no other snapshot between that
    *     one and the last one of this page
@@ -159,7 +162,7 @@ public sealed interface ReportMessage extends RegionMessage {
       AgentId agentId,
       Optional<SnapshotId> after,
       List<KeyDescription> keys,
-      List<FoundSnapshot> snapshots,
+      List<DiscoveredSnapshot> snapshots,
       List<ManifestProblem> problems)
       implements AttemptReport {
     public ManifestPage {
@@ -170,7 +173,8 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * Ends the listing for a rebuild: the preceding {@link ManifestPage} reports have covered all keys and snapshots of the region.
+   * Ends the listing for a rebuild: the preceding {@link ManifestPage} reports have covered all
+   * keys and snapshots of the region.
    *
    * @param last the last snapshot in the store
    */
@@ -192,7 +196,9 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * Tells a rebuild about a version number that is already used, but may be in no manifest, for example because the version was deleted. The proof is an entry of the site's view that a coordinator has signed. Sent before {@link ManifestsRead}.
+   * Tells a rebuild about a version number that is already used, but may be in no manifest, for
+   * example because the version was deleted. The proof is an entry of the site's view that a
+   * coordinator has signed. Sent before {@link ManifestsRead}.
    *
    * @param entry the text of a signed image
    */
@@ -200,7 +206,8 @@ public sealed interface ReportMessage extends RegionMessage {
       implements ReportMessage {}
 
   /**
-   * Returns a signed list of revoked rights from the site's view to the head office, which may have lost them in a restore. Sent before {@link ManifestsRead}.
+   * Returns a signed list of revoked rights from the site's view to the head office, which may have
+   * lost them in a restore. Sent before {@link ManifestsRead}.
    */
   record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
       implements ReportMessage {}
@@ -213,20 +220,22 @@ public sealed interface ReportMessage extends RegionMessage {
    * An agent has compared its key ring with the directives. It repeats the report while they
    * differ.
    *
-   * @param givenUpAt when keys of the region were last declared lost, as far as the agent knows. The report is ignored if that has happened again since
+   * @param givenUpAt when keys of the region were last declared lost, as far as the agent knows.
+   *     The report is ignored if that has happened again since
    * @param ring empty if the agent finds no ring, or cannot open it
    * @param problem one line: why the agent cannot use its ring at all
    * @param stopping whether the agent does not start because of the problem
    * @param backupSigner the public key of the ring's backups; empty if the agent cannot use its
    *     ring
-   * @param hasSnapshots whether the store has snapshots. Every report states it, because a new journal must learn it from the first report that it gets
+   * @param hasSnapshots whether the store has snapshots. Every report states it, because a new
+   *     journal must learn it from the first report that it gets
    */
   @RecordBuilder
   record KeyRingChecked(
       AgentId agentId,
       RegionId region,
       Optional<Instant> givenUpAt,
-      Optional<KeyRingFindings> ring,
+      Optional<KeyRingDifferences> ring,
       Optional<UntrustedText> problem,
       boolean stopping,
       Optional<String> backupSigner,

@@ -12,7 +12,7 @@ public record SnapshotCommit(
     SnapshotPlan plan,
     PreparedSnapshot prepared,
     List<SegmentFileName> segments,
-    CatalogText catalog) {
+    SerializedCatalogEntry catalog) {
   public SnapshotCommit {
     segments = List.copyOf(segments);
   }

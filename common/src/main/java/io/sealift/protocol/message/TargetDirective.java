@@ -15,7 +15,10 @@ public record TargetDirective(State state, Optional<Long> maxBytesPerSecond) {
   public enum State {
     RUN,
     PAUSED,
-    /** Agents must end the target's attempts. Also used for a failed target, because its data is no longer needed. */
+    /**
+     * Agents must end the target's attempts. Also used for a failed target, because its data is no
+     * longer needed.
+     */
     CANCELLED
   }
 }

@@ -68,7 +68,9 @@ public sealed interface TaskMessage {
       Optional<SnapshotId> base,
       Optional<Patch> patch)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
-    /** Returns a copy of this task that reuses no older version, so that all blocks are transferred. */
+    /**
+     * Returns a copy of this task that reuses no older version, so that all blocks are transferred.
+     */
     public CopySegment withoutBase() {
       return withBase(Optional.empty());
     }
@@ -99,7 +101,8 @@ public sealed interface TaskMessage {
   /**
    * Delete these snapshots from the region's store.
    *
-   * @param unfinished the snapshots that are deleted only because they seem unfinished; the agent keeps any of them that has a manifest
+   * @param unfinished the snapshots that are deleted only because they seem unfinished; the agent
+   *     keeps any of them that has a manifest
    */
   record DeleteSnapshots(TaskHeader head, List<SnapshotId> snapshots, List<SnapshotId> unfinished)
       implements TaskMessage {
@@ -115,7 +118,7 @@ public sealed interface TaskMessage {
    * @param maxBytesPerSecond absent for no limit
    */
   record VerifySnapshots(
-      TaskHeader head, List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond)
+      TaskHeader head, List<SnapshotVerificationRange> snapshots, Optional<Long> maxBytesPerSecond)
       implements TaskMessage {
     public VerifySnapshots {
       snapshots = List.copyOf(snapshots);
@@ -149,7 +152,8 @@ public sealed interface TaskMessage {
   record ReadManifests(TaskHeader head, Optional<SnapshotId> after) implements TaskMessage {}
 
   /**
-   * An agent's placeholder for a received task that only a newer release can parse. It is never written to Kafka.
+   * An agent's placeholder for a received task that only a newer release can parse. It is never
+   * written to Kafka.
    *
    * @param needs as in "needs Sealift 0.2.0, not 0.1.0"
    */

@@ -3,11 +3,11 @@ package io.sealift.protocol.message;
 import java.util.regex.Pattern;
 
 /**
- * Replaces dangerous characters in text from other people or programs that users read, for example an agent's reason, a tag or a
- * description. Some characters control a terminal or change the order of a line, so that a reader
- * sees something else. These are control characters (also those above ASCII, such as U+009B), line
- * separators, bidirectional marks and invisible characters. The joiners of Persian words and of
- * emojis are allowed.
+ * Replaces dangerous characters in text from other people or programs that users read, for example
+ * an agent's reason, a tag or a description. Some characters control a terminal or change the order
+ * of a line, so that a reader sees something else. These are control characters (also those above
+ * ASCII, such as U+009B), line separators, bidirectional marks and invisible characters. The
+ * joiners of Persian words and of emojis are allowed.
  */
 public final class TextSanitizer {
   /** The most characters that {@link #of(String)} keeps. */

@@ -18,7 +18,9 @@ public enum TransferMode {
   FULL;
 
   /**
-   * Returns an error message if the cluster's setting {@code copy.transfer} forbids this mode. Compression and the reuse of older versions leak information about the content, so a user may not choose a mode that leaks more than the configured one.
+   * Returns an error message if the cluster's setting {@code copy.transfer} forbids this mode.
+   * Compression and the reuse of older versions leak information about the content, so a user may
+   * not choose a mode that leaks more than the configured one.
    */
   public Optional<String> refusalUnder(TransferMode setting) {
     return this == FULL || this == setting || setting == AUTO || setting == COMPACT

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Map;
 
-/** Preserves the JSON fields that a newer Sealift release has added to a file, when this release rewrites the file. */
+/**
+ * Preserves the JSON fields that a newer Sealift release has added to a file, when this release
+ * rewrites the file.
+ */
 public final class UnknownFields {
   private UnknownFields() {}
 
@@ -16,7 +19,8 @@ public final class UnknownFields {
    * @throws IOException if the older text is malformed, or needs a newer release
    */
   public static byte[] keep(byte[] older, Record value) throws IOException {
-    JsonNode known = StrictJson.mapper().valueToTree(PeerJson.read(older, value.getClass()));
+    JsonNode known =
+        StrictJson.mapper().valueToTree(ForwardCompatibleJson.read(older, value.getClass()));
     ObjectNode changed = StrictJson.mapper().valueToTree(value);
     for (Map.Entry<String, JsonNode> field : StrictJson.mapper().readTree(older).properties()) {
       if (known.path(field.getKey()).equals(changed.path(field.getKey()))) {

@@ -8,9 +8,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Free text from a site or a host. A hostile machine could make its text look like Sealift's own advice to run a command. So messages show the text only in quotation marks, after the name of its author. Even {@link #toString} does this, so a careless concatenation is safe. JSON has the plain text.
+ * Free text from a site or a host. A hostile machine could make its text look like Sealift's own
+ * advice to run a command. So messages show the text only in quotation marks, after the name of its
+ * author. Even {@link #toString} does this, so a careless concatenation is safe. JSON has the plain
+ * text.
  *
- * @param text the unquoted text, for logs and for the machine that wrote it; never put it into a message directly
+ * @param text the unquoted text, for logs and for the machine that wrote it; never put it into a
+ *     message directly
  */
 public record UntrustedText(@JsonValue String text) {
   /**
@@ -80,13 +84,18 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /**
-   * Formats an untrusted value from a site or host, such as a path, for a message. The value is put in quotation marks unless it is a single word, which cannot be mistaken for a command to run. The surrounding message must say what the value is.
+   * Formats an untrusted value from a site or host, such as a path, for a message. The value is put
+   * in quotation marks unless it is a single word, which cannot be mistaken for a command to run.
+   * The surrounding message must say what the value is.
    */
   public static String value(String text) {
     return isWord(text) ? text : quoted(text);
   }
 
-  /** Whether the text is a single word of harmless characters, which is safe to show without quotation marks. */
+  /**
+   * Whether the text is a single word of harmless characters, which is safe to show without
+   * quotation marks.
+   */
   public static boolean isWord(String text) {
     return WORD.matcher(text).matches();
   }

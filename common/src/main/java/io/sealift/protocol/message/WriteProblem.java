@@ -1,17 +1,20 @@
 package io.sealift.protocol.message;
 
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 
 /**
  * Where and why an agent cannot write. It has no free text, so the cause can also appear in metrics
  * and chat messages, which never show a site's untrusted text.
  */
-public record WriteProblem(Target target, WriteRefusal cause) {
+public record WriteProblem(Target target, WriteFailureCause cause) {
   /** The places that an agent writes, the most important first. They may share one disk. */
   public enum Target {
     BUCKET,
-    /** The store's local directory. If the store is an S3 bucket, the directory holds the scratch files and the saved view. */
+    /**
+     * The store's local directory. If the store is an S3 bucket, the directory holds the scratch
+     * files and the saved view.
+     */
     STORE,
     KEY_RING,
     AUDIT_LOG,

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * An enabled access key that may read in a region, as the region knows it. It has no secret: the
- * public key only lets an agent check a {@link HostProof}.
+ * public key only lets an agent check a {@link HostAccessKeyProof}.
  *
  * @param images the names in its scope; empty for all names
  * @param transfer the transfer mode that the cluster's settings allow, such as {@code auto}
@@ -20,7 +20,10 @@ public record HostAccessKey(
     List<String> images,
     Optional<Instant> expiresAt,
     String transfer) {
-  /** Whether this access key's scope includes the image name. The caller must still check that the key's account may see the image. */
+  /**
+   * Whether this access key's scope includes the image name. The caller must still check that the
+   * key's account may see the image.
+   */
   public boolean covers(AccountId owner, String name) {
     return ImageName.isInScope(images, account, owner, name);
   }

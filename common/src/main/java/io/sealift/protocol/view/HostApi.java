@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The HTTP API that an agent offers to the hosts of its site, at its control port. All requests except {@link #GREET} carry a {@link HostProof} in place of a ticket, as do the requests for blocks. A refusal is an
- * {@link ErrorJson}.
+ * The HTTP API that an agent offers to the hosts of its site, at its control port. All requests
+ * except {@link #GREET} carry a {@link HostAccessKeyProof} in place of a ticket, as do the requests
+ * for blocks. A refusal is an {@link ErrorJson}.
  */
 public final class HostApi {
   public static final ApiRoute<Empty, Greeting> GREET =
@@ -34,8 +35,9 @@ public final class HostApi {
    * start, and its dates mean nothing at a site with a wrong clock. So the agent signs it with its
    * long-term key, which hosts have saved.
    *
-   * @param challenge the text that the host signs to authenticate itself; valid for 30 minutes. A host signs it only if
-   *     it begins with {@code certificateSha256}, so that no agent can relay that of another one
+   * @param challenge the text that the host signs to authenticate itself; valid for 30 minutes. A
+   *     host signs it only if it begins with {@code certificateSha256}, so that no agent can relay
+   *     that of another one
    * @param alone present while no coordinator is heard
    */
   public record Greeting(
@@ -95,7 +97,8 @@ public final class HostApi {
       List<SignedImage> images, String transfer, Optional<OfflineStatus> alone) {}
 
   /**
-   * A host's request for a LUKS passphrase with which to encrypt a new VM disk. The image need not be at the site yet.
+   * A host's request for a LUKS passphrase with which to encrypt a new VM disk. The image need not
+   * be at the site yet.
    *
    * @param diskId chosen by the host
    * @param owner the account of the image
@@ -105,8 +108,8 @@ public final class HostApi {
   public record NewDiskKey(UUID diskId, AccountId owner, String name, String key) {}
 
   /**
-   * A VM disk's LUKS passphrase, encrypted by a key of the region. Only the host stores it. It can be decrypted only in that region, for the same
-   * account, and if no field was changed.
+   * A VM disk's LUKS passphrase, encrypted by a key of the region. Only the host stores it. It can
+   * be decrypted only in that region, for the same account, and if no field was changed.
    */
   public record DiskKey(UUID diskId, AccountId owner, String name, WrappedKey wrappedKey) {}
 

@@ -32,7 +32,7 @@ public record SiteImage(
     boolean latest,
     Optional<String> notice,
     List<Integer> releasedLater,
-    Optional<NameHistory> history,
+    Optional<VersionWithdrawalHistory> history,
     List<ImageId> replaces,
     Optional<Refusal> refusal) {
   /** Whether the id is this image's, or that of a failed or lost copy which this image replaces. */
@@ -43,7 +43,8 @@ public record SiteImage(
   /** Returns the highest version number that this entry mentions for the image's name. */
   public int highestNumber() {
     return Stream.concat(
-            releasedLater.stream(), history.map(NameHistory::highestTakenBack).stream())
+            releasedLater.stream(),
+            history.map(VersionWithdrawalHistory::highestTakenBack).stream())
         .reduce(image.version(), Math::max);
   }
 

@@ -7,7 +7,7 @@ import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.JournalHistory;
-import io.sealift.protocol.message.SignedPosition;
+import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.message.SignedRevocations;
 import java.time.Instant;
 import java.util.Base64;
@@ -23,13 +23,17 @@ import java.util.Optional;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface ViewMessage {
-  /** The number of pages (Kafka records) into which a region's view is split. With 50,000 images in a region, a page has about 400 KiB. */
+  /**
+   * The number of pages (Kafka records) into which a region's view is split. With 50,000 images in
+   * a region, a page has about 400 KiB.
+   */
   int PAGES = 256;
 
   String key();
 
   /**
-   * One of the 256 partitions of a region's view, with some of its access keys, keys and images. An object's id decides which partition holds it.
+   * One of the 256 partitions of a region's view, with some of its access keys, keys and images. An
+   * object's id decides which partition holds it.
    *
    * @param number from 0 to 255
    * @param id changes with the content
@@ -65,9 +69,12 @@ public sealed interface ViewMessage {
   }
 
   /**
-   * Approves or refuses a machine's request for the exclusive use of an agent id. Only the machine that was approved last may work as that agent. The message is not part of the view, but uses its topic, which reaches just this region.
+   * Approves or refuses a machine's request for the exclusive use of an agent id. Only the machine
+   * that was approved last may work as that agent. The message is not part of the view, but uses
+   * its topic, which reaches just this region.
    *
-   * @param heldAt in a refusal, the address of the agent that already uses the id; absent in an approval
+   * @param heldAt in a refusal, the address of the agent that already uses the id; absent in an
+   *     approval
    */
   record ClaimAnswered(AgentId agentId, String machine, Optional<Endpoint> heldAt)
       implements ViewMessage {
@@ -81,7 +88,10 @@ public sealed interface ViewMessage {
     }
   }
 
-  /** Wakes the region's resting agents. The message uses the view's topic, but is not part of the view. */
+  /**
+   * Wakes the region's resting agents. The message uses the view's topic, but is not part of the
+   * view.
+   */
   record RollCall(Instant at) implements ViewMessage {
     @Override
     public String key() {
@@ -100,7 +110,10 @@ public sealed interface ViewMessage {
     }
   }
 
-  /** Asks the region's agents for a backup of their key ring. The message uses the view's topic, but is not part of the view. */
+  /**
+   * Asks the region's agents for a backup of their key ring. The message uses the view's topic, but
+   * is not part of the view.
+   */
   record BackupWanted(RecoveryKeys recoveryKeys) implements ViewMessage {
     @Override
     public String key() {
@@ -109,7 +122,9 @@ public sealed interface ViewMessage {
   }
 
   /**
-   * A piece of the head office's backup. The next piece is sent only after the site has acknowledged this one. So updates of the view never queue behind a whole backup, and pieces do not pile up for an offline site.
+   * A piece of the head office's backup. The next piece is sent only after the site has
+   * acknowledged this one. So updates of the view never queue behind a whole backup, and pieces do
+   * not pile up for an offline site.
    *
    * @param size of the whole backup, in bytes
    * @param data in base64
@@ -132,7 +147,10 @@ public sealed interface ViewMessage {
     }
   }
 
-  /** A signed description of an image, and the accounts that get it. The owner gets a more detailed description than the accounts with which the image is shared. */
+  /**
+   * A signed description of an image, and the accounts that get it. The owner gets a more detailed
+   * description than the accounts with which the image is shared.
+   */
   record ImageWithReaders(List<AccountId> readers, SignedImage image) {}
 
   /**
@@ -144,7 +162,7 @@ public sealed interface ViewMessage {
    * @param maxOfflineSeconds how long the site serves without a coordinator; absent for no limit
    */
   record ViewHead(
-      SignedPosition state,
+      SignedJournalPosition state,
       List<JournalHistory.Term> earlier,
       String id,
       Map<Integer, String> pages,
@@ -158,7 +176,8 @@ public sealed interface ViewMessage {
     }
 
     /**
-     * Whether this view lacks decisions that the other view has. That happens if it comes from a replaced coordinator, or from a head office that has lost part of its journal.
+     * Whether this view lacks decisions that the other view has. That happens if it comes from a
+     * replaced coordinator, or from a head office that has lost part of its journal.
      */
     public boolean isOlderThan(ViewHead other) {
       return new JournalHistory(state.position(), earlier).lacks(other.state.position());

@@ -26,7 +26,8 @@ public record ConfigKey<T>(
   private static final String FILE_SUFFIX = ".file";
 
   public ConfigKey {
-    // The suffix ".file" is reserved for paths. Every setting accepts that suffix implicitly, so declare it only for a secret's file that may change while the process runs.
+    // The suffix ".file" is reserved for paths. Every setting accepts that suffix implicitly, so
+    // declare it only for a secret's file that may change while the process runs.
     if (!FORM.matcher(name).matches()
         || (name.endsWith(FILE_SUFFIX) && !type.equals(ConfigType.PATH))) {
       throw new IllegalArgumentException("not a name for a setting: " + name);

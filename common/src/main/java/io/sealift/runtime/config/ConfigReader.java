@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 public final class ConfigReader {
   private static final int LIKELY_TYPO = 2;
 
-  /** Matches the environment variables that Kubernetes sets for a service. If the service is named like {@code sealift-coordinator}, they must not be refused as unknown settings. */
+  /**
+   * Matches the environment variables that Kubernetes sets for a service. If the service is named
+   * like {@code sealift-coordinator}, they must not be refused as unknown settings.
+   */
   private static final Pattern SERVICE_LINK =
       Pattern.compile("\\w+_(SERVICE_(HOST|PORT)|PORT)(_\\w+)?");
 
@@ -56,7 +59,8 @@ public final class ConfigReader {
   }
 
   /**
-   * Reads all settings, and also accepts the prefixed keys that are passed on to a library, such as Kafka's client.
+   * Reads all settings, and also accepts the prefixed keys that are passed on to a library, such as
+   * Kafka's client.
    *
    * @throws ConfigException with every problem that was found
    */
@@ -157,7 +161,8 @@ public final class ConfigReader {
     }
     List<String> variables = names.stream().map(ConfigKey::variable).toList();
     for (String given : new TreeSet<>(environment.keySet())) {
-      // Other Sealift programs also use SEALIFT_* variables. If a variable is not clearly meant for this
+      // Other Sealift programs also use SEALIFT_* variables. If a variable is not clearly meant for
+      // this
       // program, refuse it only if it looks like a typo.
       if (given.startsWith("SEALIFT_")
           && !variables.contains(given)
@@ -168,7 +173,10 @@ public final class ConfigReader {
     }
   }
 
-  /** Whether the environment variable has the prefix of a settings group that only this process uses, such as {@code SEALIFT_AGENT_}. */
+  /**
+   * Whether the environment variable has the prefix of a settings group that only this process
+   * uses, such as {@code SEALIFT_AGENT_}.
+   */
   private boolean isOurs(String variable) {
     return !SERVICE_LINK.matcher(variable).matches()
         && declared.stream()

@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * An id of this machine that changes at each boot. It hashes the kernel's boot id, which differs between cloned VMs, and {@code /etc/machine-id}, which differs between system containers on one kernel. It does not distinguish Docker containers.
+ * An id of this machine that changes at each boot. It hashes the kernel's boot id, which differs
+ * between cloned VMs, and {@code /etc/machine-id}, which differs between system containers on one
+ * kernel. It does not distinguish Docker containers.
  */
 public final class BootId {
   /**

@@ -1,7 +1,7 @@
 package io.sealift.runtime.file;
 
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,7 +21,10 @@ public final class DataFormat {
    */
   private static final int OLDEST = 2;
 
-  /** Thrown for data in a format that this release cannot read. The data is not damaged, so nothing may repair or replace the data. */
+  /**
+   * Thrown for data in a format that this release cannot read. The data is not damaged, so nothing
+   * may repair or replace the data.
+   */
   public static final class OtherFormatException extends IOException {
     public OtherFormatException(String subject, int found) {
       super(
@@ -42,13 +45,14 @@ public final class DataFormat {
   }
 
   /**
-   * Checks that this release can read the data: both its format number {@code found}, and the minimum release that its JSON states. {@code subject} names the data in the error message.
+   * Checks that this release can read the data: both its format number {@code found}, and the
+   * minimum release that its JSON states. {@code subject} names the data in the error message.
    *
    * @throws OtherFormatException if the format is unknown, or the data needs a newer release
    */
   public static void require(String subject, int found, byte[] json) throws IOException {
     try {
-      PeerJson.requireRelease(json);
+      ForwardCompatibleJson.requireRelease(json);
     } catch (NewerReleaseException e) {
       throw new OtherFormatException(subject, e);
     }

@@ -1,6 +1,6 @@
 package io.sealift.runtime.file;
 
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
@@ -37,7 +37,8 @@ public final class Directories {
   private Directories() {}
 
   /**
-   * Returns an error text for a path that is not a regular file. It says "no such file" only if that is certain, because an inaccessible directory hides whether the file exists.
+   * Returns an error text for a path that is not a regular file. It says "no such file" only if
+   * that is certain, because an inaccessible directory hides whether the file exists.
    */
   public static String whyNoFile(Path path) {
     return Files.notExists(path) ? "there is no such file" : "is not a file that you may read";
@@ -60,8 +61,8 @@ public final class Directories {
   }
 
   /**
-   * Flushes a directory's entries to disk (fsync), and fails if the file system cannot sync directories. Use it for the only
-   * copy of images or keys.
+   * Flushes a directory's entries to disk (fsync), and fails if the file system cannot sync
+   * directories. Use it for the only copy of images or keys.
    */
   public static void syncStrictly(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -72,14 +73,15 @@ public final class Directories {
   }
 
   /**
-   * Flushes a directory's entries to disk (fsync). Returns false instead of failing if the disk is full or read-only, so that the caller can still read from it.
+   * Flushes a directory's entries to disk (fsync). Returns false instead of failing if the disk is
+   * full or read-only, so that the caller can still read from it.
    */
   public static boolean syncIfWritable(Path directory) throws IOException {
     try {
       syncStrictly(directory);
       return true;
     } catch (IOException e) {
-      if (WriteRefusal.ofDisk(e).isEmpty() && Files.isWritable(directory)) {
+      if (WriteFailureCause.ofDisk(e).isEmpty() && Files.isWritable(directory)) {
         throw e;
       }
       return false;
@@ -186,7 +188,10 @@ public final class Directories {
     }
   }
 
-  /** Creates a directory that only its owner can use, if it is missing. An existing directory keeps its mode. */
+  /**
+   * Creates a directory that only its owner can use, if it is missing. An existing directory keeps
+   * its mode.
+   */
   public static void createMissingPrivate(Path directory) throws IOException {
     try {
       create(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
@@ -233,7 +238,9 @@ public final class Directories {
   }
 
   /**
-   * Whether a file belongs to the user of this process, and is no link. It compares the owner with that of a new temporary file, because the user may have no name in a container, and some file systems remap owners.
+   * Whether a file belongs to the user of this process, and is no link. It compares the owner with
+   * that of a new temporary file, because the user may have no name in a container, and some file
+   * systems remap owners.
    *
    * @param directory a writable directory in the same file system
    */

@@ -56,7 +56,9 @@ public final class DiskReserve {
     return usableBytes();
   }
 
-  /** Returns an error message if the free space has fallen to the reserve, or cannot be measured. */
+  /**
+   * Returns an error message if the free space has fallen to the reserve, or cannot be measured.
+   */
   public Optional<String> shortage() {
     try {
       long free = usableBytes();

@@ -1,7 +1,7 @@
 package io.sealift.runtime.file;
 
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UnknownFields;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
@@ -40,7 +40,10 @@ public final class StateFile<T> {
 
     byte[] encode(T value);
 
-    /** Encodes the value, and preserves the fields of the file's previous JSON that this release does not know. Throws if that JSON is damaged or needs a newer release. */
+    /**
+     * Encodes the value, and preserves the fields of the file's previous JSON that this release
+     * does not know. Throws if that JSON is damaged or needs a newer release.
+     */
     byte[] merge(byte[] older, T value) throws IOException;
 
     /** Returns the error for a file that needs a newer release. It must keep the cause. */
@@ -130,14 +133,16 @@ public final class StateFile<T> {
     }
   }
 
-  /** Replaces the file, even if a newer release wrote it. If writing fails, the old content stays. */
+  /**
+   * Replaces the file, even if a newer release wrote it. If writing fails, the old content stays.
+   */
   public void write(T value) throws IOException {
     replace(codec.encode(value));
   }
 
   /**
-   * Writes the value atomically, and keeps the fields that a newer release has added. An unreadable or
-   * damaged file is replaced.
+   * Writes the value atomically, and keeps the fields that a newer release has added. An unreadable
+   * or damaged file is replaced.
    *
    * @throws IOException also if the file needs a newer release; it is then unchanged
    */
@@ -159,7 +164,8 @@ public final class StateFile<T> {
       return;
     }
     Directories.createMissingPrivate(Directories.of(path));
-    // Write under a unique name, because concurrent writers would share AtomicFile's temporary file.
+    // Write under a unique name, because concurrent writers would share AtomicFile's temporary
+    // file.
     Path temporary = path.resolveSibling("." + UUID.randomUUID());
     try {
       AtomicFile.writePrivate(temporary, json);
@@ -173,7 +179,7 @@ public final class StateFile<T> {
   private record PeerCodec<T>(Class<T> type) implements Codec<T> {
     @Override
     public T decode(byte[] json) throws IOException {
-      return PeerJson.read(json, type);
+      return ForwardCompatibleJson.read(json, type);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.sealift.runtime.file;
 
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -28,7 +28,7 @@ public final class WriteProbe {
    * read-only disks, or a disk without free inodes, looks writable. Empty on success, and for a
    * missing directory, which has a separate check.
    */
-  public static Optional<WriteRefusal> refusal(Path directory) {
+  public static Optional<WriteFailureCause> refusal(Path directory) {
     try (FileChannel file =
         FileChannel.open(
             directory.resolve("probe-" + UUID.randomUUID() + ".tmp"),
@@ -40,7 +40,7 @@ public final class WriteProbe {
     } catch (NoSuchFileException | ClosedByInterruptException e) {
       return Optional.empty();
     } catch (IOException e) {
-      return Optional.of(refusal(e).orElse(WriteRefusal.OTHER));
+      return Optional.of(refusal(e).orElse(WriteFailureCause.OTHER));
     }
   }
 
@@ -48,13 +48,15 @@ public final class WriteProbe {
    * Classifies an error as a denied write, a full disk or a read-only disk. Empty for any other
    * error.
    */
-  public static Optional<WriteRefusal> refusal(IOException error) {
+  public static Optional<WriteFailureCause> refusal(IOException error) {
     return error instanceof AccessDeniedException
-        ? Optional.of(WriteRefusal.DENIED)
-        : WriteRefusal.ofDisk(error);
+        ? Optional.of(WriteFailureCause.DENIED)
+        : WriteFailureCause.ofDisk(error);
   }
 
-  /** Whether a write would probably fail. Writes nothing, so it does not spin up a sleeping disk. */
+  /**
+   * Whether a write would probably fail. Writes nothing, so it does not spin up a sleeping disk.
+   */
   public static boolean isSuspect(Path directory) {
     return !Files.isWritable(directory) || directory.toFile().getUsableSpace() < BYTES;
   }

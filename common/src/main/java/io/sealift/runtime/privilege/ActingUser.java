@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The Unix user and groups of a single thread. In a process started as root, a thread can drop its privileges to another user, and regain them later. Threads and programs that it starts meanwhile are that user too.
+ * The Unix user and groups of a single thread. In a process started as root, a thread can drop its
+ * privileges to another user, and regain them later. Threads and programs that it starts meanwhile
+ * are that user too.
  *
  * <p>Load native libraries before such a change. They unpack themselves into temporary files, which
  * the other user would own and could replace.
@@ -118,7 +120,10 @@ public record ActingUser(int uid, List<Integer> groups) {
     }
   }
 
-  /** Changes one thread's user with raw system calls. The C library's wrappers would change the user of all threads. */
+  /**
+   * Changes one thread's user with raw system calls. The C library's wrappers would change the user
+   * of all threads.
+   */
   private static final class SystemCalls {
     private static final String PROCESSOR = System.getProperty("os.arch", "");
 

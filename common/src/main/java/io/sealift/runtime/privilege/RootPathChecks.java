@@ -14,7 +14,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Protects root from paths that another user can redirect or modify, as in a symlink attack. The checks are skipped while this thread is not root, because file permissions then limit the harm. A path need not exist yet. Thread-safe.
+ * Protects root from paths that another user can redirect or modify, as in a symlink attack. The
+ * checks are skipped while this thread is not root, because file permissions then limit the harm. A
+ * path need not exist yet. Thread-safe.
  */
 public final class RootPathChecks {
   private static final Pattern DESCRIPTOR = Pattern.compile("/proc/\\d+/fd/\\d+");
@@ -35,13 +37,20 @@ public final class RootPathChecks {
 
   /** What must be safe from other users. */
   private enum Strictness {
-    /** Other users must not be able to change the path's directories and symbolic links. As in Git, the user who has called sudo is trusted. */
+    /**
+     * Other users must not be able to change the path's directories and symbolic links. As in Git,
+     * the user who has called sudo is trusted.
+     */
     LOCATION,
-    /** Other users must be able to change neither the path's directories and links nor the file itself. */
+    /**
+     * Other users must be able to change neither the path's directories and links nor the file
+     * itself.
+     */
     CONTENT,
     /**
-     * Only root may be able to change the path and the file. Even the caller of sudo is not trusted, because a systemd timer that uses the path may outlive
-     * that user's right to call sudo.
+     * Only root may be able to change the path and the file. Even the caller of sudo is not
+     * trusted, because a systemd timer that uses the path may outlive that user's right to call
+     * sudo.
      */
     ONLY_ROOT
   }
@@ -117,7 +126,9 @@ public final class RootPathChecks {
     return "root does not trust %s, because %s; %s".formatted(path, cause, advice);
   }
 
-  /** Describes how a user other than root could change the path or its content; empty if none can. */
+  /**
+   * Describes how a user other than root could change the path or its content; empty if none can.
+   */
   public static Optional<String> whyUntrusted(Path path) throws IOException {
     return whyUntrusted(path, Strictness.ONLY_ROOT);
   }
@@ -178,7 +189,10 @@ public final class RootPathChecks {
     return Optional.empty();
   }
 
-  /** The attributes of one path component. They all come from one system call, so they describe the same file. */
+  /**
+   * The attributes of one path component. They all come from one system call, so they describe the
+   * same file.
+   */
   private record Entry(Path path, int uid, int gid, int mode, boolean isDirectory, boolean isLink) {
     static Entry of(Path path) throws IOException {
       Map<String, Object> facts =
@@ -203,7 +217,8 @@ public final class RootPathChecks {
     }
 
     Optional<String> foreignOwner(Entry parent, Strictness demand, int system) throws IOException {
-      // For a location check, a regular file's owner matters only in a sticky directory like /tmp, where that owner can replace the file.
+      // For a location check, a regular file's owner matters only in a sticky directory like /tmp,
+      // where that owner can replace the file.
       boolean matters =
           isDirectory || isLink || demand != Strictness.LOCATION || (parent.mode & STICKY) != 0;
       // Exempt /proc, because in a container it may belong to an unknown user.
@@ -232,7 +247,8 @@ public final class RootPathChecks {
       // A user's private group has the same number as the user.
       boolean isPrivateGroup =
           isOfCaller(demand, "SUDO_GID", gid) && isOfCaller(demand, "SUDO_UID", gid);
-      // Refuse group write access even for root's group, because that mode bit is also set when a POSIX ACL lets another user write.
+      // Refuse group write access even for root's group, because that mode bit is also set when a
+      // POSIX ACL lets another user write.
       return (mode & GROUP_WRITE) != 0 && !isPrivateGroup
           ? Optional.of("a group can write to " + path)
           : Optional.empty();

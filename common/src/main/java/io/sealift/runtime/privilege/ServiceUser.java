@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The Unix user that runs the Debian package's services. Only this class makes that user the owner of root's files. */
+/**
+ * The Unix user that runs the Debian package's services. Only this class makes that user the owner
+ * of root's files.
+ */
 public record ServiceUser(ActingUser user) {
   public static final String NAME = "sealift";
 
@@ -57,7 +60,10 @@ public record ServiceUser(ActingUser user) {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
   }
 
-  /** Makes the service user the owner of a directory that belongs to root and is empty apart from {@code lost+found}. */
+  /**
+   * Makes the service user the owner of a directory that belongs to root and is empty apart from
+   * {@code lost+found}.
+   */
   public void chownIfEmpty(Path directory) throws IOException {
     if (!isOfRoot(directory)) {
       return;
@@ -70,7 +76,9 @@ public record ServiceUser(ActingUser user) {
   }
 
   /**
-   * Makes the service user the owner of root's files at and below a path, such as a password file that an operator has copied there. Silently skips links and files that it cannot change: if such a file is needed, the later access fails with its name.
+   * Makes the service user the owner of root's files at and below a path, such as a password file
+   * that an operator has copied there. Silently skips links and files that it cannot change: if
+   * such a file is needed, the later access fails with its name.
    */
   public void chownAll(Path path) {
     chownAll(path, 0);

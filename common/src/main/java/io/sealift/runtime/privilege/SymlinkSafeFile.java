@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A file that root may read although another user controls its directory. From that directory on,
- * no link is followed. So that user cannot redirect root to another file. All other paths are
- * used as they are.
+ * no link is followed. So that user cannot redirect root to another file. All other paths are used
+ * as they are.
  *
  * <p>Each way to open one throws {@link UntrustedPathException} at such a link.
  */
@@ -78,7 +78,8 @@ public final class SymlinkSafeFile implements Closeable {
   }
 
   /**
-   * Opens a file for reading. As root, follows no symbolic link that another user can change. Thread-safe.
+   * Opens a file for reading. As root, follows no symbolic link that another user can change.
+   * Thread-safe.
    *
    * @throws UntrustedPathException if root finds a link or a special file in a directory of another
    *     user
@@ -91,7 +92,8 @@ public final class SymlinkSafeFile implements Closeable {
   }
 
   /**
-   * Reads a whole file. As root, follows no symbolic link that another user can change. Thread-safe.
+   * Reads a whole file. As root, follows no symbolic link that another user can change.
+   * Thread-safe.
    *
    * @throws UntrustedPathException as {@link #newInputStream} does
    */
@@ -139,8 +141,8 @@ public final class SymlinkSafeFile implements Closeable {
   }
 
   /**
-   * Whether the opened file has no other hard link. Without {@code fs.protected_hardlinks}, a user can
-   * link any file of root into a directory, and remove that link again at any moment.
+   * Whether the opened file has no other hard link. Without {@code fs.protected_hardlinks}, a user
+   * can link any file of root into a directory, and remove that link again at any moment.
    */
   boolean hasOneName() throws IOException {
     return Files.isDirectory(path)

@@ -7,7 +7,10 @@ import java.time.Duration;
  * a limit. {@link RetryLoop} waits for them.
  */
 public enum Backoff {
-  /** Backoff for polling something that is ready soon: a lock, a process on this machine, or a change that Kafka has accepted. */
+  /**
+   * Backoff for polling something that is ready soon: a lock, a process on this machine, or a
+   * change that Kafka has accepted.
+   */
   NEARBY(Duration.ofMillis(5), Duration.ofMillis(100)),
 
   /** Backoff for a client that polls a coordinator until some work has ended. */
@@ -19,9 +22,15 @@ public enum Backoff {
   /** Backoff for reconnecting to an agent or to Kafka. */
   CONNECTION(Duration.ofMillis(250), Duration.ofSeconds(2)),
 
-  /** Backoff after Kafka has denied access to this process. That can last for months, as for a removed region. */
+  /**
+   * Backoff after Kafka has denied access to this process. That can last for months, as for a
+   * removed region.
+   */
   REFUSAL(Duration.ofMillis(250), Duration.ofSeconds(8)),
-  /** The pause before the engine rejoins its Kafka consumer group. It does not grow, because the whole cluster waits for the engine. */
+  /**
+   * The pause before the engine rejoins its Kafka consumer group. It does not grow, because the
+   * whole cluster waits for the engine.
+   */
   ENGINE(Duration.ofSeconds(1), Duration.ofSeconds(1)),
 
   /** Backoff for an agent that retries a call to its key service. */
@@ -30,14 +39,18 @@ public enum Backoff {
   /** Backoff before the engine publishes a task again. */
   TASK(Duration.ofMillis(500), Duration.ofSeconds(16)),
 
-  /** Backoff for a task that cannot run until Sealift is upgraded. That can take weeks, and each try wakes a resting site. */
+  /**
+   * Backoff for a task that cannot run until Sealift is upgraded. That can take weeks, and each try
+   * wakes a resting site.
+   */
   UPGRADE(Duration.ofSeconds(2), Duration.ofHours(1)),
   /** Backoff for resending a site's whole view, with long pauses to spare a slow link. */
   VIEW(Duration.ofSeconds(5), Duration.ofMinutes(10)),
   /** Backoff for retrying a failed backup, or resending an unanswered backup message. */
   BACKUP(Duration.ofSeconds(20), Duration.ofHours(1)),
   /**
-   * Backoff for retrying a failed run of {@code image follow} on a host. Its timer fires every five minutes, so the longest pause, 54 minutes, leads to a retry within an hour.
+   * Backoff for retrying a failed run of {@code image follow} on a host. Its timer fires every five
+   * minutes, so the longest pause, 54 minutes, leads to a retry within an hour.
    */
   FOLLOW(Duration.ofMinutes(9), Duration.ofMinutes(54)),
   /** Backoff for retrying a repair from the same source. */

@@ -15,8 +15,8 @@ public final class Traces {
   private final SecureRandom random = new SecureRandom();
 
   /**
-   * Creates a span for a request with this {@code traceparent} header. The span continues the header's trace. If the
-   * header is not valid, it starts a new trace.
+   * Creates a span for a request with this {@code traceparent} header. The span continues the
+   * header's trace. If the header is not valid, it starts a new trace.
    *
    * @param header empty if there was none, or more than one
    */
@@ -24,7 +24,10 @@ public final class Traces {
     return TraceParent.parse(header).map(this::next).orElseGet(this::begin);
   }
 
-  /** Continues the trace in a request's {@code traceparent} header. Starts a new trace unless there is exactly one valid header. */
+  /**
+   * Continues the trace in a request's {@code traceparent} header. Starts a new trace unless there
+   * is exactly one valid header.
+   */
   public TraceParent next(List<String> headers) {
     return next(headers.size() == 1 ? headers.get(0) : "");
   }

@@ -83,7 +83,10 @@ public record CertificateAuthority(TlsCertificate self) {
         : Optional.empty();
   }
 
-  /** Issues a server and client certificate for an existing public key, so that the private key never leaves its machine. */
+  /**
+   * Issues a server and client certificate for an existing public key, so that the private key
+   * never leaves its machine.
+   */
   public X509Certificate sign(
       String commonName, Collection<String> hosts, PublicKey holder, Instant now, Duration valid) {
     CertificateTemplate template =

@@ -146,7 +146,10 @@ public final class CertificateDirectory {
     return TlsCertificate.isSignedBy(certificate, authorities().subList(0, 1));
   }
 
-  /** Returns a renewed certificate for the same key. Empty unless the current authority has issued the old certificate, and it is due for renewal. */
+  /**
+   * Returns a renewed certificate for the same key. Empty unless the current authority has issued
+   * the old certificate, and it is due for renewal.
+   */
   public Optional<X509Certificate> renewed(X509Certificate old) throws IOException {
     return hasIssued(old) ? authority().renewed(old, now, valid) : Optional.empty();
   }

@@ -1,6 +1,6 @@
 package io.sealift.security.authority;
 
-import io.sealift.model.release.NewerFormatPrefix;
+import io.sealift.model.release.NewerFormatDetector;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.Pem;
 import java.io.ByteArrayOutputStream;
@@ -15,9 +15,10 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * A cluster's address, its CA certificates and an access key, encoded as one secret string. Its text is {@code sealift-login1.} and then, in
- * base64url, a CRC-32 of the rest, the line {@code SECRET ID ENDPOINT}, and the certificates in
- * DER. GitLab and GitHub can mask these characters, and no shell needs quotes for them.
+ * A cluster's address, its CA certificates and an access key, encoded as one secret string. Its
+ * text is {@code sealift-login1.} and then, in base64url, a CRC-32 of the rest, the line {@code
+ * SECRET ID ENDPOINT}, and the certificates in DER. GitLab and GitHub can mask these characters,
+ * and no shell needs quotes for them.
  *
  * @param authorities none for plain HTTP, or if the machine's trust store decides
  */
@@ -45,7 +46,7 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
     String word = text.replaceAll("\\s", "");
     if (!word.startsWith(PREFIX)) {
       throw new IOException(
-          NewerFormatPrefix.of(word, PREFIX).isPresent()
+          NewerFormatDetector.of(word, PREFIX).isPresent()
               ? "is from a newer release; update this program"
               : "%s; it must be the line from 'sealift account key-create', which begins with %s"
                   .formatted(word.isEmpty() ? "is empty" : "is not a login", PREFIX));

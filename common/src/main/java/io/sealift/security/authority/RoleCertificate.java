@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The certificate directory of one role, such as a broker or an agent. It contains the certificate {@code tls.pem}, its key {@code tls.key}, both
- * in one file for Kafka {@code kafka.pem}, and the trusted authorities {@code ca.pem}.
+ * The certificate directory of one role, such as a broker or an agent. It contains the certificate
+ * {@code tls.pem}, its key {@code tls.key}, both in one file for Kafka {@code kafka.pem}, and the
+ * trusted authorities {@code ca.pem}.
  */
 public record RoleCertificate(Path directory) {
   static final String CERTIFICATE = "tls.pem";
@@ -45,7 +46,8 @@ public record RoleCertificate(Path directory) {
   }
 
   /**
-   * Reads the certificate from {@code kafka.pem}. That file is written last, so after an interrupted {@link #write}, this returns the old certificate.
+   * Reads the certificate from {@code kafka.pem}. That file is written last, so after an
+   * interrupted {@link #write}, this returns the old certificate.
    */
   public X509Certificate read() throws IOException {
     return Pem.certificates(directory.resolve(BOTH)).get(0);
@@ -69,9 +71,9 @@ public record RoleCertificate(Path directory) {
   }
 
   /**
-   * Installs a renewed certificate if it has the role's name and key, comes from a trusted authority, and
-   * lasts longer than the present one. The key stays, so the files fit together at every moment.
-   * Processes that share the directory may call this at the same time.
+   * Installs a renewed certificate if it has the role's name and key, comes from a trusted
+   * authority, and lasts longer than the present one. The key stays, so the files fit together at
+   * every moment. Processes that share the directory may call this at the same time.
    *
    * @return whether the files have changed
    */

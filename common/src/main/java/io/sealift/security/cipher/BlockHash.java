@@ -9,8 +9,8 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
  * The SHA-256 of a block. The JDK uses the processor's instructions for it only after its
- * optimizing compiler has run, which is too late for a short-lived process. So this prefers BouncyCastle's
- * native library. Safe for use by many threads.
+ * optimizing compiler has run, which is too late for a short-lived process. So this prefers
+ * BouncyCastle's native library. Safe for use by many threads.
  */
 public final class BlockHash {
   /** The length of a hash, in bytes. */

@@ -19,7 +19,10 @@ import org.bouncycastle.crypto.params.KeyParameter;
 final class BouncyCastleAeadCipher implements AeadCipher {
   private static final int TAG_BITS = TAG_LENGTH * Byte.SIZE;
 
-  /** The size of the buffer for the bytes that the cipher emits only at the end of a message. It is ample: the native engines process up to 16 AES blocks at once. */
+  /**
+   * The size of the buffer for the bytes that the cipher emits only at the end of a message. It is
+   * ample: the native engines process up to 16 AES blocks at once.
+   */
   private static final int REST_LENGTH = 1024;
 
   private final GCMModeCipher cipher = GCMBlockCipher.newInstance(AESEngine.newInstance());

@@ -9,14 +9,19 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Makes the JIT compile the JDK's AES-GCM. Safe for use by many threads.
  *
- * <p>The JDK uses the CPU's AES instructions only after its optimizing compiler has compiled two inner methods, which takes up to 240,000 calls. Until then, encryption is 15 to 40 times slower, and a large block causes only a few calls. Splitting real messages does not help decryption, because the JDK buffers them until the tag arrives. So this class encrypts many short dummy messages.
+ * <p>The JDK uses the CPU's AES instructions only after its optimizing compiler has compiled two
+ * inner methods, which takes up to 240,000 calls. Until then, encryption is 15 to 40 times slower,
+ * and a large block causes only a few calls. Splitting real messages does not help decryption,
+ * because the JDK buffers them until the tag arrives. So this class encrypts many short dummy
+ * messages.
  *
  * <p>The work is in proportion to the real messages, so a short command does not wait for it. After
  * a change, measure it: {@code ./sealift bench --only versions}.
  */
 final class JdkCipherWarmUp {
   /**
-   * Dummy messages are encrypted at a high rate until this many bytes of real data have passed. That is several times the JIT's call threshold, which rises when the compiler is busy.
+   * Dummy messages are encrypted at a high rate until this many bytes of real data have passed.
+   * That is several times the JIT's call threshold, which rises when the compiler is busy.
    */
   private static final long EARLY_BYTES = 64 << 20;
 
@@ -51,7 +56,10 @@ final class JdkCipherWarmUp {
     this.cipher = cipher;
   }
 
-  /** Encrypts dummy messages in proportion to {@code length}. Call it before encrypting or decrypting a real message of that many bytes. */
+  /**
+   * Encrypts dummy messages in proportion to {@code length}. Call it before encrypting or
+   * decrypting a real message of that many bytes.
+   */
   void before(int length) throws GeneralSecurityException {
     if (length < EARLY_BYTES_PER_MESSAGE) {
       return;
@@ -67,7 +75,8 @@ final class JdkCipherWarmUp {
 
   /**
    * Seals one warm-up message. It calls the JDK's inner methods twice as often as any of their
-   * callers. Otherwise the JIT may inline them into a caller instead of compiling them separately, and long messages would stay slow.
+   * callers. Otherwise the JIT may inline them into a caller instead of compiling them separately,
+   * and long messages would stay slow.
    */
   private void sealShortMessage() throws GeneralSecurityException {
     messages++;

@@ -26,7 +26,8 @@ import org.bouncycastle.crypto.params.KeyParameter;
  * </pre>
  *
  * <p>Deriving the key is slow on purpose, so each object derives it once. Only a {@link
- * RandomPassword} gets a single iteration. The iteration count is stored in the authenticated header, and {@link #of} reuses it for the same password.
+ * RandomPassword} gets a single iteration. The iteration count is stored in the authenticated
+ * header, and {@link #of} reuses it for the same password.
  *
  * <p>Immutable and safe for use by many threads.
  */
@@ -52,7 +53,10 @@ public final class PasswordCipher {
     this.key = ((KeyParameter) generator.generateDerivedParameters(KEY_BITS)).getKey();
   }
 
-  /** Creates a cipher with a new salt and without key stretching, for a password that cannot be guessed. */
+  /**
+   * Creates a cipher with a new salt and without key stretching, for a password that cannot be
+   * guessed.
+   */
   public static PasswordCipher withNewSalt(RandomPassword password, SecureRandom random) {
     return withNewSalt(password.text(), 1, random);
   }
@@ -112,7 +116,10 @@ public final class PasswordCipher {
     return ByteBuffer.allocate(OVERHEAD + plain.length).put(head).put(nonce).put(sealed).array();
   }
 
-  /** Returns the plain bytes. Empty if the bytes were sealed under another password or salt, or altered. */
+  /**
+   * Returns the plain bytes. Empty if the bytes were sealed under another password or salt, or
+   * altered.
+   */
   public Optional<byte[]> open(byte[] sealed) {
     if (sealed.length < OVERHEAD || !Arrays.equals(head, Arrays.copyOf(sealed, HEAD_LENGTH))) {
       return Optional.empty();

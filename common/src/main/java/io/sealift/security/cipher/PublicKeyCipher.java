@@ -23,7 +23,9 @@ import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
  * </pre>
  */
 public final class PublicKeyCipher {
-  /** The length in bytes of an X25519 key, and of the HPKE encapsulated key that starts each stream. */
+  /**
+   * The length in bytes of an X25519 key, and of the HPKE encapsulated key that starts each stream.
+   */
   public static final int KEY_LENGTH = 32;
 
   private static final int DATA_LENGTH = 64 << 10;

@@ -33,12 +33,18 @@ public final class TransferCipher implements AutoCloseable {
     this.receiving = receiving;
   }
 
-  /** Creates the cipher for the client's side of a transfer. The key must not be used for another transfer. */
+  /**
+   * Creates the cipher for the client's side of a transfer. The key must not be used for another
+   * transfer.
+   */
   public static TransferCipher ofClient(byte[] key) {
     return new TransferCipher(key, FROM_CLIENT, FROM_AGENT);
   }
 
-  /** Creates the cipher for the agent's side of a transfer. The key must not be used for another transfer. */
+  /**
+   * Creates the cipher for the agent's side of a transfer. The key must not be used for another
+   * transfer.
+   */
   public static TransferCipher ofAgent(byte[] key) {
     return new TransferCipher(key, FROM_AGENT, FROM_CLIENT);
   }
@@ -51,7 +57,8 @@ public final class TransferCipher implements AutoCloseable {
   }
 
   /**
-   * Opens the other side's next message. Returns false if the message is out of sequence or was altered.
+   * Opens the other side's next message. Returns false if the message is out of sequence or was
+   * altered.
    *
    * @param sealed starts with {@code length} bytes of ciphertext and the tag
    */

@@ -52,7 +52,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
     }
     return new PublisherKey(
         SshKeys.fingerprint(key),
-        new SshFields(key).nextText() + " " + parts.group(3),
+        new SshWireFormat(key).nextText() + " " + parts.group(3),
         name.isEmpty() ? Optional.empty() : Optional.of(name));
   }
 

@@ -9,10 +9,11 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with the signed text. An instance is not necessarily valid: use {@link #verify} to check it.
+ * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with the signed text. An
+ * instance is not necessarily valid: use {@link #verify} to check it.
  *
  * @param signer the fingerprint of its key, as in {@link PublisherKey}
- * @param text of an {@link ImageStatement}
+ * @param text of an {@link PublisherStatement}
  * @param value base64, in one line
  */
 public record PublisherSignature(String signer, String text, String value) {
@@ -32,7 +33,7 @@ public record PublisherSignature(String signer, String text, String value) {
   private static final int LINE_CHARACTERS = 70;
 
   /** Returns the bytes that are signed for a statement. */
-  public static byte[] message(ImageStatement statement) {
+  public static byte[] message(PublisherStatement statement) {
     return ascii(statement.text() + "\n");
   }
 
@@ -42,22 +43,23 @@ public record PublisherSignature(String signer, String text, String value) {
    *
    * @param given as {@code ssh-keygen} writes it, or only its base64
    * @return empty if it is not a signature of this statement
-   * @throws IllegalArgumentException if it is malformed, or its key cannot be used. The message has no subject, so the caller must prefix one
+   * @throws IllegalArgumentException if it is malformed, or its key cannot be used. The message has
+   *     no subject, so the caller must prefix one
    */
-  public static Optional<PublisherSignature> verify(ImageStatement statement, String given) {
-    SshFields.require(given.length() <= MAX_CHARACTERS);
+  public static Optional<PublisherSignature> verify(PublisherStatement statement, String given) {
+    SshWireFormat.require(given.length() <= MAX_CHARACTERS);
     byte[] whole = decode(given.replace(BEGIN, "").replace(END, "").replaceAll("\\s", ""));
-    SshFields fields = new SshFields(whole);
-    SshFields.require(Arrays.equals(fields.take(MAGIC.length), MAGIC));
-    SshFields.require(Arrays.equals(fields.take(VERSION.length), VERSION));
+    SshWireFormat fields = new SshWireFormat(whole);
+    SshWireFormat.require(Arrays.equals(fields.take(MAGIC.length), MAGIC));
+    SshWireFormat.require(Arrays.equals(fields.take(VERSION.length), VERSION));
     byte[] key = fields.next();
     SshKeys.Verifier verifier = SshKeys.read(key);
     boolean isOfImage = fields.nextText().equals(NAMESPACE);
     // Require an empty reserved field, because the signature does not cover its content.
-    SshFields.require(fields.next().length == 0);
+    SshWireFormat.require(fields.next().length == 0);
     String hash = fields.nextText();
-    SshFields.require(hash.matches("sha(256|512)"));
-    SshFields signature = new SshFields(fields.next());
+    SshWireFormat.require(hash.matches("sha(256|512)"));
+    SshWireFormat signature = new SshWireFormat(fields.next());
     fields.requireEnd();
     String algorithm = signature.nextText();
     byte[] bytes = signature.next();
@@ -77,12 +79,14 @@ public record PublisherSignature(String signer, String text, String value) {
 
   private static byte[] signed(String hash, byte[] message) throws GeneralSecurityException {
     byte[] digest = MessageDigest.getInstance(hash.replace("sha", "SHA-")).digest(message);
-    byte[] fields = SshFields.join(ascii(NAMESPACE), new byte[0], ascii(hash), digest);
+    byte[] fields = SshWireFormat.join(ascii(NAMESPACE), new byte[0], ascii(hash), digest);
     return ByteBuffer.allocate(MAGIC.length + fields.length).put(MAGIC).put(fields).array();
   }
 
-  /** Verifies a signature of the statement. Returns empty if the signature is wrong or malformed. */
-  public static Optional<PublisherSignature> ifValid(ImageStatement statement, String given) {
+  /**
+   * Verifies a signature of the statement. Returns empty if the signature is wrong or malformed.
+   */
+  public static Optional<PublisherSignature> ifValid(PublisherStatement statement, String given) {
     try {
       return verify(statement, given);
     } catch (IllegalArgumentException e) {
@@ -91,7 +95,7 @@ public record PublisherSignature(String signer, String text, String value) {
   }
 
   /** Whether this signature was checked for this statement. */
-  public boolean isOf(ImageStatement statement) {
+  public boolean isOf(PublisherStatement statement) {
     return text.equals(statement.text());
   }
 

@@ -48,7 +48,7 @@ final class SshKeys {
    * @throws IllegalArgumentException if it is malformed, weak, or of another type
    */
   static Verifier read(byte[] key) {
-    SshFields fields = new SshFields(key);
+    SshWireFormat fields = new SshWireFormat(key);
     String type = fields.nextText();
     Matcher curve = ECDSA.matcher(type);
     Verifier verifier;
@@ -57,7 +57,7 @@ final class SshKeys {
     } else if (type.equals(RSA)) {
       verifier = rsa(fields.nextNumber(), fields.nextNumber());
     } else if (curve.matches()) {
-      SshFields.require(fields.nextText().equals("nistp" + curve.group(1)));
+      SshWireFormat.require(fields.nextText().equals("nistp" + curve.group(1)));
       verifier = ecdsa(type, Integer.parseInt(curve.group(1)), fields.next());
     } else {
       throw new IllegalArgumentException(
@@ -69,7 +69,7 @@ final class SshKeys {
   }
 
   private static Verifier ed25519(byte[] point) {
-    SshFields.require(point.length == ED25519_BYTES);
+    SshWireFormat.require(point.length == ED25519_BYTES);
     byte[] encoded =
         ByteBuffer.allocate(X509_START.length + point.length).put(X509_START).put(point).array();
     return (algorithm, signature, message) ->
@@ -83,7 +83,7 @@ final class SshKeys {
       throw new IllegalArgumentException(
           "needs an RSA key of %d to %d bits".formatted(LEAST_RSA_BITS, MOST_RSA_BITS));
     }
-    SshFields.require(exponent.bitLength() <= Integer.SIZE);
+    SshWireFormat.require(exponent.bitLength() <= Integer.SIZE);
     // Accept only SHA-2, because the algorithm "ssh-rsa" uses SHA-1, which can be forged.
     return (algorithm, signature, message) ->
         algorithm.matches("rsa-sha2-(256|512)")
@@ -98,7 +98,7 @@ final class SshKeys {
   private static Verifier ecdsa(String type, int bits, byte[] point) {
     int length = (bits + Byte.SIZE - 1) / Byte.SIZE;
     // An uncompressed point: 4, x and y.
-    SshFields.require(point.length == 1 + 2 * length && point[0] == 4);
+    SshWireFormat.require(point.length == 1 + 2 * length && point[0] == 4);
     ECPoint place =
         new ECPoint(
             new BigInteger(1, point, 1, length), new BigInteger(1, point, 1 + length, length));
@@ -107,7 +107,7 @@ final class SshKeys {
       curve.init(new ECGenParameterSpec("secp%dr1".formatted(bits)));
       ECPublicKeySpec key =
           new ECPublicKeySpec(place, curve.getParameterSpec(ECParameterSpec.class));
-      SshFields numbers = new SshFields(signature);
+      SshWireFormat numbers = new SshWireFormat(signature);
       ByteBuffer pair =
           ByteBuffer.allocate(2 * length)
               .put(padded(numbers.nextNumber(), length))
@@ -123,8 +123,9 @@ final class SshKeys {
   }
 
   private static byte[] padded(BigInteger number, int length) {
-    // Reject zero, because Java 17.0.2 and older accept zeros as the ECDSA signature of any message.
-    SshFields.require(number.signum() > 0 && number.bitLength() <= length * Byte.SIZE);
+    // Reject zero, because Java 17.0.2 and older accept zeros as the ECDSA signature of any
+    // message.
+    SshWireFormat.require(number.signum() > 0 && number.bitLength() <= length * Byte.SIZE);
     return HexFormat.of().parseHex(("%0" + 2 * length + "x").formatted(number));
   }
 

@@ -19,7 +19,10 @@ final class TokenFormat {
   private final String purpose;
   private final Pattern form;
 
-  /** Defines a token format. Each of {@code fields} is a regular expression without capturing groups. */
+  /**
+   * Defines a token format. Each of {@code fields} is a regular expression without capturing
+   * groups.
+   */
   TokenFormat(String prefix, String purpose, String... fields) {
     this.prefix = prefix;
     this.purpose = purpose;
@@ -27,7 +30,10 @@ final class TokenFormat {
         Pattern.compile(prefix + "\\.(" + String.join(")\\.(", fields) + ")\\.([0-9a-f]{64})");
   }
 
-  /** Matches a token's text. The matcher has a group for each field, and a last one for the signature. */
+  /**
+   * Matches a token's text. The matcher has a group for each field, and a last one for the
+   * signature.
+   */
   Optional<Matcher> parse(String text) {
     Matcher parts = form.matcher(text);
     return parts.matches() ? Optional.of(parts) : Optional.empty();

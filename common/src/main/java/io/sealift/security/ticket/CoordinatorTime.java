@@ -18,7 +18,10 @@ public final class CoordinatorTime {
   private Instant heardAt;
   private volatile boolean isLive;
 
-  /** How far the coordinator's clock was ahead of the cluster's confirmed time, which does not follow a clock jump at once, in the last announcement. */
+  /**
+   * How far the coordinator's clock was ahead of the cluster's confirmed time, which does not
+   * follow a clock jump at once, in the last announcement.
+   */
   private Duration unconfirmed = Duration.ZERO;
 
   /**
@@ -41,9 +44,12 @@ public final class CoordinatorTime {
    */
   public record Estimate(Instant heardAt, Instant now) {}
 
-  /** Updates the estimate from a coordinator's announcement that has just arrived.
- * @param at the coordinator's clock reading
- * @param confirmed the cluster's confirmed time, which does not follow a clock jump at once */
+  /**
+   * Updates the estimate from a coordinator's announcement that has just arrived.
+   *
+   * @param at the coordinator's clock reading
+   * @param confirmed the cluster's confirmed time, which does not follow a clock jump at once
+   */
   public synchronized void recordAnnouncement(Instant at, Instant confirmed) {
     unconfirmed = Duration.between(confirmed, at);
     heardAt = at;
@@ -52,7 +58,9 @@ public final class CoordinatorTime {
   }
 
   /**
-   * Advances the estimate of the coordinators' time to a value from before this agent's start, saved or announced. Never moves the estimate back, and does nothing once a live announcement has arrived.
+   * Advances the estimate of the coordinators' time to a value from before this agent's start,
+   * saved or announced. Never moves the estimate back, and does nothing once a live announcement
+   * has arrived.
    */
   public synchronized void resume(Estimate past) {
     if (isLive) {
@@ -86,8 +94,9 @@ public final class CoordinatorTime {
   }
 
   /**
-   * Returns an upper estimate of the current time: the later of the coordinators' clock and their confirmed time, which does not follow a clock jump at once. Use it to start a period
-   * that must not end early.
+   * Returns an upper estimate of the current time: the later of the coordinators' clock and their
+   * confirmed time, which does not follow a clock jump at once. Use it to start a period that must
+   * not end early.
    */
   public synchronized Instant latest() {
     return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();

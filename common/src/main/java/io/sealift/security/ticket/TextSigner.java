@@ -13,7 +13,10 @@ import java.util.List;
 public final class TextSigner {
   private final List<KeyPair> keys;
 
-  /** Derives a key pair from each secret. The first key signs. The others are older keys, and only verify existing signatures. */
+  /**
+   * Derives a key pair from each secret. The first key signs. The others are older keys, and only
+   * verify existing signatures.
+   */
   public TextSigner(List<byte[]> secrets) {
     this.keys =
         secrets.stream()

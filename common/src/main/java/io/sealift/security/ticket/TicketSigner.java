@@ -32,7 +32,8 @@ public final class TicketSigner {
   private final KeyPair keyPair;
   private final InstantSource clock;
 
-  // Caches signed tickets, because signing is the slowest part of creating a task, and the tasks of one snapshot contain the same tickets.
+  // Caches signed tickets, because signing is the slowest part of creating a task, and the tasks of
+  // one snapshot contain the same tickets.
   private final Cache<TransferTicket, String> signed =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_KEPT).build();
 

@@ -3,7 +3,7 @@ package io.sealift.security.ticket;
 import io.sealift.model.AccessRight;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.DirectiveMessage;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
@@ -125,7 +125,7 @@ public final class TicketVerifier {
     }
     TransferTicket ticket;
     try {
-      ticket = PeerJson.read(decode(parts[1]), TransferTicket.class);
+      ticket = ForwardCompatibleJson.read(decode(parts[1]), TransferTicket.class);
     } catch (NewerReleaseException e) {
       throw new TicketRefusedException(e);
     } catch (IOException e) {

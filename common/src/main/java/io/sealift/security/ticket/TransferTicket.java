@@ -15,8 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A coordinator's short-lived permission to transfer a snapshot's data or data key, or to test a key. A {@link Pull} or {@link Grant} ticket works only for the agents of one region, which must also prove their identity. Anyone who holds a ticket for an upload or a download can use it, so tickets must
- * not be logged.
+ * A coordinator's short-lived permission to transfer a snapshot's data or data key, or to test a
+ * key. A {@link Pull} or {@link Grant} ticket works only for the agents of one region, which must
+ * also prove their identity. Anyone who holds a ticket for an upload or a download can use it, so
+ * tickets must not be logged.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface TransferTicket {
@@ -50,7 +52,8 @@ public sealed interface TransferTicket {
    * The older version for the patches of a {@link Pull}.
    *
    * @param atTarget the target's snapshot
-   * @param atSource the source region's snapshot of the same version, if the source and the importer may read it anyway. If empty, a patch may reuse only whole pages of that version
+   * @param atSource the source region's snapshot of the same version, if the source and the
+   *     importer may read it anyway. If empty, a patch may reuse only whole pages of that version
    */
   record PatchBase(SnapshotId atTarget, Optional<SnapshotId> atSource) {}
 
@@ -118,6 +121,9 @@ public sealed interface TransferTicket {
     }
   }
 
-  /** Allows a request that tests whether a key of the key service is usable. The request's body must have this hash, and names the key. */
+  /**
+   * Allows a request that tests whether a key of the key service is usable. The request's body must
+   * have this hash, and names the key.
+   */
   record TryKey(RegionId region, String bodySha256, Instant expires) implements TransferTicket {}
 }

@@ -48,7 +48,10 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
     return new ApiCertificateSelector(this::own, this::own);
   }
 
-  /** Returns the certificate for clients that trust the cluster's authority: the operator's configured certificate if that authority has issued it, or else the coordinator's own. */
+  /**
+   * Returns the certificate for clients that trust the cluster's authority: the operator's
+   * configured certificate if that authority has issued it, or else the coordinator's own.
+   */
   private TlsCertificate own() {
     TlsCertificate given = configured.get();
     TlsCertificate own = ofCluster.get();

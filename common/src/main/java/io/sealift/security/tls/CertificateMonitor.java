@@ -53,7 +53,10 @@ public final class CertificateMonitor implements AutoCloseable {
     return watch;
   }
 
-  /** Starts to monitor the files, and uses {@code substitute} until they contain a usable certificate. */
+  /**
+   * Starts to monitor the files, and uses {@code substitute} until they contain a usable
+   * certificate.
+   */
   public static CertificateMonitor startWith(
       TlsCertificate substitute, CertificateFiles files, InstantSource clock) {
     CertificateMonitor watch = start(files, substitute, clock, replaced -> {});

@@ -27,7 +27,10 @@ public final class ReloadingTrustStore extends X509ExtendedTrustManager {
 
   private final List<Source> sources;
 
-  /** Creates a trust store that tries the sources of CA certificates in order, until one of them validates the peer's chain. */
+  /**
+   * Creates a trust store that tries the sources of CA certificates in order, until one of them
+   * validates the peer's chain.
+   */
   ReloadingTrustStore(Source... sources) {
     this.sources = List.of(sources);
   }

@@ -57,7 +57,8 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
   /** Returns a TLS context for clients. Reads nothing yet. */
   public SSLContext context() {
     SSLContext context = TrustedAuthorities.context(checks());
-    // Expire TLS sessions after a minute instead of a day: a resumed session checks no certificate, so a removed authority would stay trusted.
+    // Expire TLS sessions after a minute instead of a day: a resumed session checks no certificate,
+    // so a removed authority would stay trusted.
     context.getClientSessionContext().setSessionTimeout(60);
     return context;
   }

@@ -54,7 +54,7 @@ class GoldenUploadTest {
             version,
             block ->
                 System.arraycopy(block.plain(), 0, written, block.number() * BLOCK, block.length()),
-            LinkSpeed.SendMode.UNCHANGED);
+            LinkSpeedEstimator.SendMode.UNCHANGED);
         source.done("a-1".getBytes(StandardCharsets.US_ASCII));
       } catch (FailureException e) {
         channel.refuse(409, e.getMessage() + "\n");

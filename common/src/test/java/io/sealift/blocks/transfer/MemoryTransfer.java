@@ -64,7 +64,7 @@ final class MemoryTransfer {
     this(newer, MemoryLink.Attacker.NONE, MemoryLink.Attacker.NONE);
   }
 
-  MemoryTransfer onto(MemoryDisk older, LinkSpeed.SendMode way) {
+  MemoryTransfer onto(MemoryDisk older, LinkSpeedEstimator.SendMode way) {
     return run((source, writer) -> receive(source, older.asOlder(), writer, way));
   }
 
@@ -126,11 +126,14 @@ final class MemoryTransfer {
 
   /** The steps of an agent that receives an import. */
   static void receive(
-      ChannelSegmentSource source, DeltaBase older, SegmentWriter writer, LinkSpeed.SendMode way)
+      ChannelSegmentSource source,
+      DeltaBase older,
+      SegmentWriter writer,
+      LinkSpeedEstimator.SendMode way)
       throws FailureException {
     SegmentReceiver receiver = receiver(source, writer);
     receiver.take(older);
-    if (receiver.wantsPatch(source, new LinkSpeed(), way)) {
+    if (receiver.wantsPatch(source, new LinkSpeedEstimator(), way)) {
       source.patch(receiver, older, MemoryPatch.PAGES, new PatchBuffers()::lend, StopSignal.NONE);
     }
     receiver.fetch(receiver.missing(), source);
@@ -154,6 +157,8 @@ final class MemoryTransfer {
    */
   static void warmUp() {
     MemoryDisk disk = new MemoryDisk(MemoryDisk.BLOCK).put(0, MemoryDisk.PAGE, 1);
-    new MemoryTransfer(disk).onto(new MemoryDisk(1), LinkSpeed.SendMode.PATCH).assertDelivered();
+    new MemoryTransfer(disk)
+        .onto(new MemoryDisk(1), LinkSpeedEstimator.SendMode.PATCH)
+        .assertDelivered();
   }
 }

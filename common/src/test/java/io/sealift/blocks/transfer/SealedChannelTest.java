@@ -11,7 +11,7 @@ import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.MemoryDisk;
 import io.sealift.blocks.patch.MemoryPatch;
 import io.sealift.blocks.patch.PatchBuffers;
-import io.sealift.blocks.transfer.LinkSpeed.SendMode;
+import io.sealift.blocks.transfer.LinkSpeedEstimator.SendMode;
 import io.sealift.blocks.transfer.MemoryLink.Attacker;
 import io.sealift.blocks.transfer.SealedChannel.Kind;
 import io.sealift.model.FailureCode;

@@ -12,7 +12,7 @@ import io.sealift.blocks.patch.PatchApplier;
 import io.sealift.blocks.patch.PatchBuffers;
 import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.blocks.patch.ReuseGranularity;
-import io.sealift.blocks.transfer.LinkSpeed.SendMode;
+import io.sealift.blocks.transfer.LinkSpeedEstimator.SendMode;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
@@ -231,14 +231,14 @@ class SegmentReceiverTest {
   void aLinkIsSlowOnlyIfTwoBlocksWereSlow(
       long firstMillis, long secondMillis, int measured, boolean isSlow) {
     Iterator<Long> millis = List.of(firstMillis, secondMillis).iterator();
-    LinkSpeed link = new LinkSpeed();
+    LinkSpeedEstimator link = new LinkSpeedEstimator();
 
     new MemoryTransfer(newer)
         .run(
             (source, writer) -> {
               SegmentSource timed =
                   (blocks, arrivals) ->
-                      new LinkSpeed.Sample(
+                      new LinkSpeedEstimator.Sample(
                           source.fetch(blocks, arrivals).bytes(),
                           TimeUnit.MILLISECONDS.toNanos(millis.next()));
               SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);

@@ -5,7 +5,7 @@ import static io.sealift.blocks.patch.MemoryDisk.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.blocks.patch.MemoryDisk;
-import io.sealift.blocks.transfer.LinkSpeed.SendMode;
+import io.sealift.blocks.transfer.LinkSpeedEstimator.SendMode;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.message.TransferMode;
@@ -55,7 +55,7 @@ class StoredFramesTest {
 
   @Test
   void tinyFramesThatArriveAtOnceSayNothingAboutTheLink() {
-    LinkSpeed link = new LinkSpeed();
+    LinkSpeedEstimator link = new LinkSpeedEstimator();
 
     assertThat(measuredBlocks(link, 0)).isEqualTo(16);
     assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.UNKNOWN);
@@ -64,20 +64,20 @@ class StoredFramesTest {
   /** Otherwise a disk with few changes in each segment would never be sent as a patch. */
   @Test
   void tinyFramesThatTakeLongShowASlowLink() {
-    LinkSpeed link = new LinkSpeed();
+    LinkSpeedEstimator link = new LinkSpeedEstimator();
 
     assertThat(measuredBlocks(link, 50)).isEqualTo(2);
     assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.PATCH);
   }
 
   /** Returns how many blocks are fetched to measure a link on which each fetch takes this long. */
-  private int measuredBlocks(LinkSpeed link, long millis) {
+  private int measuredBlocks(LinkSpeedEstimator link, long millis) {
     MemoryTransfer transfer = new MemoryTransfer(newer);
     transfer.run(
         (source, writer) -> {
           SegmentSource timed =
               (blocks, arrivals) ->
-                  new LinkSpeed.Sample(
+                  new LinkSpeedEstimator.Sample(
                       source.fetch(blocks, arrivals).bytes(),
                       TimeUnit.MILLISECONDS.toNanos(millis));
           var unused =

@@ -52,7 +52,7 @@ class MachineAddressesTest {
   @Test
   void aForwardedPortCountsOnlyAtTheFirstAddress() {
     var lan = new OtherAddresses(List.of("10.0.0.1"), Optional.of(9103), Optional.of(9102));
-    AgentPorts ports = new AgentPorts(Endpoint.parse("shop.example:7003"), Optional.of(lan));
+    AgentDialers ports = new AgentDialers(Endpoint.parse("shop.example:7003"), Optional.of(lan));
 
     assertThat(ports.control().ways())
         .map(way -> way.endpoint() + " " + ports.block(way, 7002).endpoint())

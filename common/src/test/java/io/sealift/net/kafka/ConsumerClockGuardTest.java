@@ -78,8 +78,8 @@ final class ConsumerClockGuardTest {
   @Test
   void aClientIsReplacedAfterAStepBackAndNotOtherwise() {
     List<String> closed = new ArrayList<>();
-    ClockSafeClient<String> client =
-        new ClockSafeClient<>(
+    ClockStepSafeClient<String> client =
+        new ClockStepSafeClient<>(
             () -> "client " + closed.size(), (old, timeout) -> closed.add(old), wall);
 
     step(Duration.ofHours(1));

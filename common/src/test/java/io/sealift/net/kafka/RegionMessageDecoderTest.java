@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
@@ -48,6 +48,6 @@ class RegionMessageDecoderTest {
   @Test
   void anAgentIsNamedByItsTopicAndItsKey() throws Exception {
     assertThat(RegionMessageDecoder.agent(record(Topics.agents(NORTH), null)))
-        .isEqualTo(new AgentName(NORTH, new AgentId("a-1")));
+        .isEqualTo(new QualifiedAgentId(NORTH, new AgentId("a-1")));
   }
 }

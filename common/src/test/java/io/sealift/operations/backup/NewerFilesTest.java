@@ -3,7 +3,7 @@ package io.sealift.operations.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.file.StateFile;
@@ -71,7 +71,7 @@ class NewerFilesTest {
 
   @Test
   void aHolderKeepsABackupThatItCannotOpen() throws IOException {
-    SealedBackup backup = held(DataFormat.CURRENT + 1, PeerJson.NEEDS_RELEASE);
+    SealedBackup backup = held(DataFormat.CURRENT + 1, ForwardCompatibleJson.NEEDS_RELEASE);
 
     assertThatThrownBy(() -> backup.content(KEY, MAKER))
         .hasMessageContaining("needs Sealift 99.0.0");

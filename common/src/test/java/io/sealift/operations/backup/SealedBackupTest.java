@@ -33,8 +33,8 @@ class SealedBackupTest {
     SealedBackup backup = SealedBackup.read(golden);
 
     assertThat(backup.label()).isEqualTo(label("a"));
-    try (InputStream plain = BackupParts.open(backup, KEY)) {
-      assertThat(BackupParts.readFrom(plain).parts())
+    try (InputStream plain = HeadOfficeBackupParts.open(backup, KEY)) {
+      assertThat(HeadOfficeBackupParts.readFrom(plain).parts())
           .hasEntrySatisfying("part", part -> assertThat(part.text("file")).isEqualTo("x"));
       assertThat(plain.readAllBytes()).containsExactly(7);
     }
@@ -66,7 +66,7 @@ class SealedBackupTest {
         SealedBackup.seal(
             label("a"), KEY.publicHalf(), RecoveryKey.generate().headOffice(), new byte[1]);
 
-    assertThatThrownBy(() -> BackupParts.of(SealedBackup.read("file", forged), KEY))
+    assertThatThrownBy(() -> HeadOfficeBackupParts.of(SealedBackup.read("file", forged), KEY))
         .hasMessageContaining("is forged");
   }
 

@@ -102,8 +102,8 @@ class GoldenMessageTest {
         7,
         List.of(CheckResult.failed("disk", "is full", "enlarge it")),
         List.of(
-            new AwayPeriod(
-                AwayPeriod.Cause.LINK_DOWN,
+            new OfflinePeriod(
+                OfflinePeriod.Cause.LINK_DOWN,
                 at,
                 at.plusSeconds(60),
                 Optional.of(new UntrustedText("no route")))),

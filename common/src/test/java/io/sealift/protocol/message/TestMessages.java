@@ -6,12 +6,12 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.ClusterId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
@@ -44,7 +44,7 @@ final class TestMessages {
   private static final TaskHeader HEAD = new TaskHeader(new TaskId("t-1"), 2, JOB, SOUTH);
   static final StoreIdentity STORE =
       new StoreIdentity(new StoreId("st-70"), Optional.of(new ClusterId("cl-1")));
-  private static final SealId SEAL = new SealId("c-5eal");
+  private static final DataKeyId SEAL = new DataKeyId("c-5eal");
   private static final DiskDigest DIGEST = new DiskDigest("sld1-" + "ef".repeat(32));
   private static final SnapshotPlan PLAN =
       new SnapshotPlan(
@@ -98,10 +98,10 @@ final class TestMessages {
                     List.of(
                         new SegmentFileName(0, new AttemptId("a-76")),
                         new SegmentFileName(1, ATTEMPT)),
-                    new CatalogText("{}")))),
+                    new SerializedCatalogEntry("{}")))),
         new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT), List.of()),
         new TaskMessage.VerifySnapshots(
-            HEAD, List.of(SnapshotCheck.of(COMMITTED, DIGEST)), Optional.of(50L << 20)),
+            HEAD, List.of(SnapshotVerificationRange.of(COMMITTED, DIGEST)), Optional.of(50L << 20)),
         new TaskMessage.ChangeKey(
             HEAD,
             TaskMessage.KeyAction.SCHEDULE_DELETION,
@@ -154,14 +154,14 @@ final class TestMessages {
             Optional.of(new SnapshotId("s-0")),
             List.of(DESCRIBED),
             List.of(
-                new FoundSnapshot(
+                new DiscoveredSnapshot(
                     PLAN.geometry(),
                     PLAN.digest(),
                     PREPARED,
                     KeyReference.of(KEY),
                     Optional.of(ACCOUNT),
                     COMMITTED,
-                    new CatalogText("{}"),
+                    new SerializedCatalogEntry("{}"),
                     Optional.of(new UntrustedText("segment 1 is missing")))),
             List.of(
                 new ManifestProblem(
@@ -178,9 +178,9 @@ final class TestMessages {
             SOUTH,
             Optional.of(NOON),
             Optional.of(
-                new KeyRingFindings(
+                new KeyRingDifferences(
                     new KeyRingId("kr-1"),
-                    List.of(new KeyRingFindings.MissingKey(KEY, List.of(2))),
+                    List.of(new KeyRingDifferences.MissingKey(KEY, List.of(2))),
                     List.of(KEY),
                     List.of(DESCRIBED))),
             Optional.empty(),
@@ -256,7 +256,7 @@ final class TestMessages {
             AGENT,
             SOUTH,
             List.of(
-                new LinkProbe(
+                new LinkProbeResult(
                     NORTH,
                     "ab12",
                     new Endpoint("north.example", 9102),
@@ -305,7 +305,7 @@ final class TestMessages {
         new ViewMessage.RollCall(NOON),
         new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead(
-            new SignedPosition(new JournalPosition(1, "second", 42), "c2lnbmVk"),
+            new SignedJournalPosition(new JournalPosition(1, "second", 42), "c2lnbmVk"),
             List.of(new JournalHistory.Term("first", 40)),
             "ab12",
             Map.of(7, "cd34"),

@@ -51,17 +51,17 @@ class UntrustedTextTest {
           "KeyRingSaved.file",
           "NumberSeen.entry",
           "NumberSeen.signature",
-          "SignedPosition.signature",
+          "SignedJournalPosition.signature",
           "SignedRevocations.signature",
           "SignedRevocations.text",
-          "LinkProbe.certificateSha256",
+          "LinkProbeResult.certificateSha256",
           "ViewApplied.publicKey",
           "ViewApplied.unsavedViewId",
           "ViewApplied.usedAccessKeys",
           "ViewApplied.viewId",
           "WrappedKey.blob",
           // A coordinator has signed it, or an administrator adopts it.
-          "CatalogText.value",
+          "SerializedCatalogEntry.value",
           // Shown only as a key's description, which is free text of users anyway.
           "KeyDescription.description");
 

@@ -27,8 +27,8 @@ class PublisherSignatureTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty());
-  private static final ImageStatement WEB =
-      new ImageStatement(new AccountId("acme"), "web", 7, BUILD);
+  private static final PublisherStatement WEB =
+      new PublisherStatement(new AccountId("acme"), "web", 7, BUILD);
   private static final String KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI" + "A".repeat(43);
 
   @TempDir Path directory;
@@ -71,7 +71,9 @@ class PublisherSignatureTest {
     assertThat(shell("ssh-keygen -l -f key")).contains(" %s ci ".formatted(signature.signer()));
     assertThat(PublisherKey.parse(Files.readString(directory.resolve("key.pub"))).fingerprint())
         .isEqualTo(signature.signer());
-    assertThat(PublisherSignature.verify(new ImageStatement(WEB.owner(), "web", 8, BUILD), armored))
+    assertThat(
+            PublisherSignature.verify(
+                new PublisherStatement(WEB.owner(), "web", 8, BUILD), armored))
         .isEmpty();
   }
 
@@ -117,7 +119,9 @@ class PublisherSignatureTest {
             Optional.of("x\nversion=1"));
 
     assertThat(
-            new ImageStatement(WEB.owner(), "web version=1", 7, hostile).text().split("[\\s=]", -1))
+            new PublisherStatement(WEB.owner(), "web version=1", 7, hostile)
+                .text()
+                .split("[\\s=]", -1))
         .hasSameSizeAs(WEB.text().split("[\\s=]", -1));
   }
 

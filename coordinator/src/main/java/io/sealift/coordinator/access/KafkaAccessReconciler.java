@@ -1,6 +1,6 @@
 package io.sealift.coordinator.access;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -37,11 +37,14 @@ import org.slf4j.LoggerFactory;
  * region or a producer loses its access even if the coordinator of the request has died. All
  * changes run on one thread.
  */
-public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
+public final class KafkaAccessReconciler implements KafkaAccessProvisioner, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaAccessReconciler.class);
   private static final Duration CHECK = Duration.ofSeconds(2);
 
-  /** The delay before a removed region's topics are deleted, so that coordinators stop reading them first. */
+  /**
+   * The delay before a removed region's topics are deleted, so that coordinators stop reading them
+   * first.
+   */
   private static final Duration UNREAD = Duration.ofSeconds(4);
 
   private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
@@ -55,7 +58,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   private final Optional<ClusterProvisioner> admin;
   private final Optional<ProducerAclReconciler> producers;
   private final short replicas;
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final RemovedRegions removals;
   private final BackgroundScheduler thread = new BackgroundScheduler("kafka-access");
   private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
@@ -75,7 +78,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
       KafkaSettings own,
       Optional<KafkaSettings> admin,
       short replicas,
-      ClusterView view,
+      ClusterStateReplica view,
       RemovedRegions removals,
       Clock clock) {
     this.clock = clock;
@@ -88,7 +91,8 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   }
 
   /**
-   * Creates or checks the shared Kafka topics, the topics of the given regions and of all accounts with producers, and the coordinator's own ACLs.
+   * Creates or checks the shared Kafka topics, the topics of the given regions and of all accounts
+   * with producers, and the coordinator's own ACLs.
    */
   public void prepare(Collection<RegionId> regions) throws IOException, InterruptedException {
     provision(regions, Map.of());
@@ -103,7 +107,10 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
     }
   }
 
-  /** Whether this coordinator has the Kafka admin rights to manage the topics and ACLs of the accounts' producers. */
+  /**
+   * Whether this coordinator has the Kafka admin rights to manage the topics and ACLs of the
+   * accounts' producers.
+   */
   public boolean servesProducers() {
     return producers.isPresent();
   }
@@ -151,7 +158,8 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
     try {
       applyToRegions();
     } finally {
-      // Update the producers' ACLs even if the regions' update failed, so that a disabled access key still loses its access.
+      // Update the producers' ACLs even if the regions' update failed, so that a disabled access
+      // key still loses its access.
       if (producers.isPresent()) {
         producers.get().follow(view, clock.instant());
       }
@@ -159,7 +167,8 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   }
 
   private void applyToRegions() throws IOException, InterruptedException {
-    // Change no ACLs while some journal records are unreadable, because a region with an unreadable record would lose its access.
+    // Change no ACLs while some journal records are unreadable, because a region with an unreadable
+    // record would lose its access.
     DesiredAccess wanted =
         view.read(state -> view.incomplete().isPresent() ? applied : wanted(state));
     if (wanted.equals(applied)) {
@@ -177,7 +186,8 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
       }
     }
     if (admin.isPresent()) {
-      // Revoke all agent users that the journal does not list. Kafka may have such users after a restore.
+      // Revoke all agent users that the journal does not list. Kafka may have such users after a
+      // restore.
       Set<String> revoked = new HashSet<>(admin.get().agents());
       wanted.regions().forEach(region -> revoked.remove(region.principal()));
       removals.read().forEach(region -> revoked.add(region.principal()));
@@ -202,7 +212,9 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   }
 
   /**
-   * Derives the number in a region's Kafka user name from the current time in seconds. A restore would reset a counter, and so make old certificates valid again. Without Kafka admin rights the number is always 1, because an operator must create the user's ACLs in advance.
+   * Derives the number in a region's Kafka user name from the current time in seconds. A restore
+   * would reset a counter, and so make old certificates valid again. Without Kafka admin rights the
+   * number is always 1, because an operator must create the user's ACLs in advance.
    */
   @Override
   public int lowestGeneration() {

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.access;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.net.kafka.AccountProducers;
@@ -39,14 +39,15 @@ final class ProducerAclReconciler {
     admin.provision(new AccountProducers(accounts, Map.of()), replicas);
   }
 
-  void follow(ClusterView view, Instant now) throws IOException, InterruptedException {
+  void follow(ClusterStateReplica view, Instant now) throws IOException, InterruptedException {
     AccountProducers wanted = view.read(state -> wanted(state, now));
     boolean isDue =
         !wanted.accounts().isEmpty()
             && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
     if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
       applied = Optional.empty();
-      // Revoke every producer's Kafka user that has no valid access key, including keys that a restore or a rebuild has dropped.
+      // Revoke every producer's Kafka user that has no valid access key, including keys that a
+      // restore or a rebuild has dropped.
       admin.revoke(wanted::excludes);
       admin.provision(wanted, replicas);
       applied = Optional.of(wanted);

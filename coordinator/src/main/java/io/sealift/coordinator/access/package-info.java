@@ -1,5 +1,6 @@
 /**
- * The topics and access rules that regions and producers have in Kafka. The engine decides which regions and producers exist; this package makes Kafka match.
+ * The topics and access rules that regions and producers have in Kafka. The engine decides which
+ * regions and producers exist; this package makes Kafka match.
  */
 @NullMarked
 package io.sealift.coordinator.access;

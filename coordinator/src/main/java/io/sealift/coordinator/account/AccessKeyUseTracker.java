@@ -2,7 +2,7 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.engine.CommandSender;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -22,19 +22,25 @@ import java.util.stream.Collectors;
  * journal. Safe for use by many threads.
  */
 public final class AccessKeyUseTracker {
-  /** How often {@link #flush} should be called. A crash loses the last-use times collected since the previous call. */
+  /**
+   * How often {@link #flush} should be called. A crash loses the last-use times collected since the
+   * previous call.
+   */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
   private static final int KEYS_AT_ONCE = 1_000;
 
   private final Map<String, Instant> unrecorded = new ConcurrentHashMap<>();
 
-  void used(Identity caller, Instant now) {
+  void used(CallerIdentity caller, Instant now) {
     unrecorded.put(caller.accessKeyId(), now.truncatedTo(ChronoUnit.SECONDS));
   }
 
-  /** Records the access keys that an agent reports as used by hosts at its site. Ignores other messages. */
-  public void onAgentMessage(ClusterView view, AgentMessage message, Instant at) {
+  /**
+   * Records the access keys that an agent reports as used by hosts at its site. Ignores other
+   * messages.
+   */
+  public void onAgentMessage(ClusterStateReplica view, AgentMessage message, Instant at) {
     if (message instanceof AgentMessage.ViewApplied report) {
       report.usedAccessKeys().stream()
           .filter(id -> view.read(state -> worksIn(state, id, report.region())))
@@ -56,10 +62,10 @@ public final class AccessKeyUseTracker {
   }
 
   /**
-   * Sends the engine the last-use times of access keys that the journal does not have yet. If that fails, the next call sends
-   * them again.
+   * Sends the engine the last-use times of access keys that the journal does not have yet. If that
+   * fails, the next call sends them again.
    */
-  public void flush(ClusterView view, CommandSender sender) {
+  public void flush(ClusterStateReplica view, CommandSender sender) {
     view.visit(
         state ->
             unrecorded

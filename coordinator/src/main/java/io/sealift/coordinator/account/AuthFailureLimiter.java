@@ -41,7 +41,10 @@ public final class AuthFailureLimiter {
     return new AuthFailureLimiter(USUAL, meters);
   }
 
-  /** Counts a failed authentication, and returns the exception to throw: {@code refusal} itself, or {@code TOO_MANY_REQUESTS} if the address is over its limit. */
+  /**
+   * Counts a failed authentication, and returns the exception to throw: {@code refusal} itself, or
+   * {@code TOO_MANY_REQUESTS} if the address is over its limit.
+   */
   public RefusedException counted(RefusedException refusal, String address, Instant now) {
     return count(address, now)
         ? refusal

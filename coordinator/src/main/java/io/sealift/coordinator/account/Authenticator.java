@@ -3,7 +3,7 @@ package io.sealift.coordinator.account;
 import io.sealift.coordinator.account.Authentication.SignatureInfo;
 import io.sealift.coordinator.account.CredentialLookup.Credential;
 import io.sealift.coordinator.account.CredentialLookup.Status;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.model.Hex;
 import io.sealift.model.ReadableTime;
 import io.sealift.protocol.api.RefusalReason;
@@ -47,7 +47,7 @@ public final class Authenticator {
   private static final int SHA256_DIGITS = 64;
   private static final int MAX_SIGNED_HEADERS = 32;
 
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final CredentialLookup credentials;
   private final TokenAuthenticator tokens;
   private final SessionAuthenticator sessions;
@@ -63,7 +63,7 @@ public final class Authenticator {
   }
 
   public Authenticator(
-      ClusterView view,
+      ClusterStateReplica view,
       SecretSealer sealer,
       NonceCache nonces,
       NonceLog log,
@@ -80,7 +80,8 @@ public final class Authenticator {
   }
 
   /**
-   * Verifies the signature over a request's method, URL and headers. The caller must leave out headers that were sent more than once.
+   * Verifies the signature over a request's method, URL and headers. The caller must leave out
+   * headers that were sent more than once.
    *
    * @param alsoSigned the headers that must be signed in addition to the usual ones
    * @throws RefusedException with {@code MALFORMED_SIGNATURE}, {@code UNKNOWN_ACCESS_KEY}, {@code
@@ -128,7 +129,8 @@ public final class Authenticator {
   }
 
   /**
-   * Refuses the request if this coordinator's copy of the cluster state is outdated, because that copy may still contain deleted access keys and images.
+   * Refuses the request if this coordinator's copy of the cluster state is outdated, because that
+   * copy may still contain deleted access keys and images.
    *
    * @throws RefusedException with {@code UNAVAILABLE} if the view is outdated
    */
@@ -141,7 +143,7 @@ public final class Authenticator {
 
   private Authentication judge(
       Credential credential, boolean matches, SignatureInfo signed, Instant now) {
-    Identity identity = credential.require(matches, AUTHORIZATION);
+    CallerIdentity identity = credential.require(matches, AUTHORIZATION);
     if (Duration.between(signed.date(), now).abs().compareTo(WINDOW) > 0) {
       throw outOfTime(now);
     }
@@ -160,7 +162,9 @@ public final class Authenticator {
 
   /**
    * Checks for a replay across the cluster: fails with {@code NONCE_USED} if another coordinator
-   * has accepted the request. A request that changes something waits until the shared {@link NonceLog} confirms that its nonce is new. A read-only request only publishes its nonce, and does not wait.
+   * has accepted the request. A request that changes something waits until the shared {@link
+   * NonceLog} confirms that its nonce is new. A read-only request only publishes its nonce, and
+   * does not wait.
    */
   public CompletionStage<Authentication> checkReplay(
       Authentication authentication, ReplayEffect effect) {
@@ -200,7 +204,7 @@ public final class Authenticator {
    *
    * @throws RefusedException with {@code EXPIRED_ACCESS_KEY} or {@code OUT_OF_SCOPE}
    */
-  public void authorize(Identity caller, String action, Instant now) {
+  public void authorize(CallerIdentity caller, String action, Instant now) {
     lastUses.used(caller, now);
     Permissions.requireAction(caller, action, now);
   }
@@ -210,7 +214,7 @@ public final class Authenticator {
    *
    * @throws RefusedException with {@code NOT_FOUND} for an object outside the scope
    */
-  public void authorize(Identity caller, Map<String, String> path) {
+  public void authorize(CallerIdentity caller, Map<String, String> path) {
     if (caller.scope().isPresent()) {
       view.visit(state -> Permissions.requireObjects(state, caller, path));
     }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.SuspendedRight;
@@ -28,16 +28,16 @@ final class CredentialLookup {
 
   /** A key as the journal stores it. The identity is empty if the key is disabled or unknown. */
   record SealedCredential(
-      Optional<Identity> identity, Status status, String accessKeyId, String sealedSecret) {}
+      Optional<CallerIdentity> identity, Status status, String accessKeyId, String sealedSecret) {}
 
   /** A key with its unsealed secret. The identity is empty if the key is disabled or unknown. */
-  record Credential(Optional<Identity> identity, Status status, String secret) {
+  record Credential(Optional<CallerIdentity> identity, Status status, String secret) {
     /**
      * Returns the owner if the key is enabled and the signature matches. All other cases get the
      * same message, so that nobody can probe for keys. Only a caller who knows the secret of a
      * suspended key learns of the suspension.
      */
-    Identity require(boolean matches, String field) {
+    CallerIdentity require(boolean matches, String field) {
       if (status == Status.UNKNOWN) {
         throw new RefusedException(RefusalReason.UNKNOWN_ACCESS_KEY, field);
       }
@@ -65,7 +65,10 @@ final class CredentialLookup {
         new SealedCredential(Optional.empty(), Status.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
   }
 
-  /** Looks up an access key without decrypting its secret, which is fast enough to run under the cluster state's lock. Returns a dummy for an unknown id. */
+  /**
+   * Looks up an access key without decrypting its secret, which is fast enough to run under the
+   * cluster state's lock. Returns a dummy for an unknown id.
+   */
   SealedCredential find(ClusterState state, String accessKeyId) {
     return state
         .accessKeys()
@@ -86,7 +89,10 @@ final class CredentialLookup {
   private static SealedCredential stored(ClusterState state, Account account, StoredAccessKey key) {
     if (key.enabled()) {
       return new SealedCredential(
-          Optional.of(Identity.of(account, key)), Status.ENABLED, key.id(), key.sealedSecret());
+          Optional.of(CallerIdentity.of(account, key)),
+          Status.ENABLED,
+          key.id(),
+          key.sealedSecret());
     }
     boolean isSuspended = state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
     return new SealedCredential(
@@ -108,8 +114,11 @@ final class CredentialLookup {
     return new Credential(stored.identity(), stored.status(), secret.get());
   }
 
-  /** Looks up an access key under the cluster state's lock, and decrypts its secret after releasing the lock. */
-  Credential read(ClusterView view, String accessKeyId) {
+  /**
+   * Looks up an access key under the cluster state's lock, and decrypts its secret after releasing
+   * the lock.
+   */
+  Credential read(ClusterStateReplica view, String accessKeyId) {
     return open(view.read(state -> find(state, accessKeyId)));
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.model.AccountId;
 import io.sealift.net.server.FairShareLimiter;
 import java.time.Duration;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * which they expire. Safe for use by many threads.
  *
  * <p>The cache never forgets a nonce to make room. If it is full, it refuses new requests of this
- * coordinator. No single account or access key may fill the cache. Nonces of other
- * coordinators are always added, because the limit applies at every coordinator.
+ * coordinator. No single account or access key may fill the cache. Nonces of other coordinators are
+ * always added, because the limit applies at every coordinator.
  *
  * <p>If the clock was ahead and is set back, the cache may have forgotten nonces too early. It then
  * refuses requests from that time, so no request is accepted twice.
@@ -32,7 +32,9 @@ public final class NonceCache {
   enum UseResult {
     FRESH,
     USED,
-    /** The cache has already evicted nonces with this expiry time, so it cannot rule out a replay. */
+    /**
+     * The cache has already evicted nonces with this expiry time, so it cannot rule out a replay.
+     */
     FORGOTTEN,
     FULL
   }
@@ -44,13 +46,14 @@ public final class NonceCache {
   private final UnaryOperator<String> accountOfKey;
 
   /**
-   * The number of cached nonces, by expiry minute and account. Counting by account stops an account from evading its limit by replacing access keys.
+   * The number of cached nonces, by expiry minute and account. Counting by account stops an account
+   * from evading its limit by replacing access keys.
    */
   private final Map<Long, Map<String, Integer>> counts = new HashMap<>();
 
   private final TreeSet<Long> forgottenMinutes = new TreeSet<>();
 
-  public NonceCache(ClusterView view) {
+  public NonceCache(ClusterStateReplica view) {
     this(
         MAX_NONCES,
         key ->
@@ -64,7 +67,8 @@ public final class NonceCache {
 
   /** Records a nonce that must not be used again before {@code expires}. */
   UseResult use(String accessKeyId, String text, Instant expires, Instant now) {
-    // Look up the account before taking this cache's lock, because the lookup takes the cluster state's lock.
+    // Look up the account before taking this cache's lock, because the lookup takes the cluster
+    // state's lock.
     return use(accountOfKey.apply(accessKeyId), accessKeyId, text, expires, now);
   }
 
@@ -91,7 +95,8 @@ public final class NonceCache {
   }
 
   /**
-   * Records a coordinator's claim to have accepted a nonce, as read from the {@link NonceLog}. Every coordinator must pass the claims in the same order.
+   * Records a coordinator's claim to have accepted a nonce, as read from the {@link NonceLog}.
+   * Every coordinator must pass the claims in the same order.
    *
    * @return whether it is the first claim for its nonce
    */
@@ -142,7 +147,9 @@ public final class NonceCache {
   }
 
   /**
-   * Records that the nonces expiring in this minute were evicted, so that requests with that expiry are refused as possible replays. Call it only for minutes that had nonces, so that a clock that ran ahead does not block all the time that it skipped.
+   * Records that the nonces expiring in this minute were evicted, so that requests with that expiry
+   * are refused as possible replays. Call it only for minutes that had nonces, so that a clock that
+   * ran ahead does not block all the time that it skipped.
    */
   private void forgotten(long minute) {
     forgottenMinutes.add(minute);

@@ -9,8 +9,9 @@ public interface NonceLog {
   void announce(String accessKeyId, String nonce, Instant expires);
 
   /**
-   * Publishes the nonce, and returns whether no coordinator has published it before. Fails with an {@link
-   * io.sealift.coordinator.engine.EngineUnavailableException} if the log does not answer in time.
+   * Publishes the nonce, and returns whether no coordinator has published it before. Fails with an
+   * {@link io.sealift.coordinator.engine.EngineUnavailableException} if the log does not answer in
+   * time.
    */
   CompletionStage<Boolean> claim(String accessKeyId, String nonce, Instant expires);
 }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.rules.SeedKeyPermissions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.CopyJob;
@@ -13,9 +13,9 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ApiRoute;
-import io.sealift.protocol.api.FollowApi;
-import io.sealift.protocol.api.HoldApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageHoldApi;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobKind;
@@ -37,12 +37,13 @@ import java.util.stream.Stream;
 
 /**
  * Decides what an access key with a scope or an expiry may do, for all interfaces. An action that
- * is not listed here is refused. So a new action is closed to these keys until it is added. Actions are named as in the audit log.
+ * is not listed here is refused. So a new action is closed to these keys until it is added. Actions
+ * are named as in the audit log.
  */
 public final class Permissions {
   /**
-   * The API actions allowed to an access key with the {@code pull} scope. Actions that return lists must filter by {@code
-   * Identity#covers}.
+   * The API actions allowed to an access key with the {@code pull} scope. Actions that return lists
+   * must filter by {@code Identity#covers}.
    */
   private static final Set<String> PULL =
       Set.of(
@@ -61,10 +62,10 @@ public final class Permissions {
           TransferApi.DOWNLOAD_IMAGE.toString(),
           TransferApi.READ_IMAGE.toString(),
           TransferApi.REPORT_MISMATCH.toString(),
-          FollowApi.REPORT_HOST.toString(),
-          FollowApi.REMOVE_HOST.toString(),
-          HoldApi.ADD_HOLD.toString(),
-          HoldApi.REMOVE_HOLD.toString(),
+          HostReportApi.REPORT_HOST.toString(),
+          HostReportApi.REMOVE_HOST.toString(),
+          ImageHoldApi.ADD_HOLD.toString(),
+          ImageHoldApi.REMOVE_HOLD.toString(),
           "ecs:DescribeRegions",
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily");
@@ -84,7 +85,9 @@ public final class Permissions {
           KeyApi.GET_KEY.toString());
 
   /**
-   * The API actions allowed to an access key with the {@code seed} scope: those that the commands {@code login}, {@code status} and {@code image import} need. Listing images is excluded, because a thief of the key could use the listed digests to start bogus imports.
+   * The API actions allowed to an access key with the {@code seed} scope: those that the commands
+   * {@code login}, {@code status} and {@code image import} need. Listing images is excluded,
+   * because a thief of the key could use the listed digests to start bogus imports.
    */
   private static final Set<String> SEED =
       Set.of(
@@ -111,7 +114,7 @@ public final class Permissions {
               ImageApi.VERIFY_IMAGE,
               ImageApi.REPAIR_IMAGE,
               ImageApi.DELETE_IMAGE,
-              HoldApi.REMOVE_HOLD,
+              ImageHoldApi.REMOVE_HOLD,
               KeyApi.LIST_KEYS,
               KeyApi.GET_KEY,
               KeyApi.ENABLE_KEY,
@@ -136,12 +139,13 @@ public final class Permissions {
   }
 
   /**
-   * Adapts the command that an error message suggests to the caller's rights. If the caller may not run it, adds a hint such as "ask an administrator".
+   * Adapts the command that an error message suggests to the caller's rights. If the caller may not
+   * run it, adds a hint such as "ask an administrator".
    *
    * @param owner the account with the objects that the remedy names
    */
-  public static Remedy remedyFor(Identity caller, AccountId owner, Remedy remedy) {
-    if (caller.role() == AccountRole.ADMINISTRATOR || caller.equals(Identity.NOBODY)) {
+  public static Remedy remedyFor(CallerIdentity caller, AccountId owner, Remedy remedy) {
+    if (caller.role() == AccountRole.ADMINISTRATOR || caller.equals(CallerIdentity.NOBODY)) {
       return owner.equals(caller.account()) ? remedy : remedy.forAccount(owner);
     }
     String command = remedy.command();
@@ -156,8 +160,11 @@ public final class Permissions {
         : new Remedy("%s (ask %s)".formatted(remedy.purpose(), who), command, remedy.arguments());
   }
 
-  /** Refuses the request if the caller's access key has expired, or if its scope does not allow the action. */
-  static void requireAction(Identity caller, String action, Instant now) {
+  /**
+   * Refuses the request if the caller's access key has expired, or if its scope does not allow the
+   * action.
+   */
+  static void requireAction(CallerIdentity caller, String action, Instant now) {
     if (caller.hasExpired(now)) {
       throw new RefusedException(
           RefusalReason.EXPIRED_ACCESS_KEY,
@@ -175,7 +182,7 @@ public final class Permissions {
   }
 
   /** Refuses an object outside the scope, with the same answer as for one that does not exist. */
-  static void requireObjects(ClusterState state, Identity caller, Map<String, String> path) {
+  static void requireObjects(ClusterState state, CallerIdentity caller, Map<String, String> path) {
     Optional<SeedKeyPermissions> seedKey =
         SeedKeyPermissions.of(state, caller.account(), caller.scope());
     Predicate<Image> isOwnImage =
@@ -205,7 +212,7 @@ public final class Permissions {
    * Whether the job is an import within the caller's scope. This includes a cancelled import, which
    * has no image, because its client must still learn how it ended.
    */
-  private static boolean isImportOf(ClusterState state, Identity caller, CopyJob job) {
+  private static boolean isImportOf(ClusterState state, CallerIdentity caller, CopyJob job) {
     return job.kind() == JobKind.IMPORT
         && job.account().equals(caller.account())
         && state.targets(job).stream()
@@ -227,7 +234,7 @@ public final class Permissions {
    *
    * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
    */
-  public static void requireRegion(Identity caller, String region) {
+  public static void requireRegion(CallerIdentity caller, String region) {
     require(
         caller,
         scope ->
@@ -241,11 +248,12 @@ public final class Permissions {
    *
    * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
    */
-  public static void requireImport(ClusterState state, Identity caller, ImportRequest request) {
+  public static void requireImport(
+      ClusterState state, CallerIdentity caller, ImportRequest request) {
     if (caller.scope().isEmpty()) {
       return;
     }
-    FieldRules.name("name", request.name());
+    RequestFieldValidator.name("name", request.name());
     requireRegion(caller, request.region());
     if (!caller.covers(new ImageNameId(caller.account(), request.name()))) {
       throw new RefusedException(
@@ -264,7 +272,7 @@ public final class Permissions {
    *
    * @throws RefusedException with {@code NOT_PERMITTED} if the new key would expire later
    */
-  public static void requireNoLaterExpiry(Identity caller, Optional<Instant> expiresAt) {
+  public static void requireNoLaterExpiry(CallerIdentity caller, Optional<Instant> expiresAt) {
     if (expiresAt.orElse(Instant.MAX).isAfter(caller.expiresAt().orElse(Instant.MAX))) {
       throw RefusedException.notPermitted(
           FIELD,
@@ -273,7 +281,7 @@ public final class Permissions {
     }
   }
 
-  private static void require(Identity caller, Predicate<AccessScope> allows) {
+  private static void require(CallerIdentity caller, Predicate<AccessScope> allows) {
     if (caller.scope().filter(allows.negate()).isPresent()) {
       throw new RefusedException(
           RefusalReason.OUT_OF_SCOPE, FIELD, caller.scope().get().describe());

@@ -83,7 +83,10 @@ public final class SecretSealer {
     return Base64.getEncoder().encodeToString(key) + "\n";
   }
 
-  /** Returns the signer of catalogue entries. Its keys are derived from the keys in this sealer's key file. */
+  /**
+   * Returns the signer of catalogue entries. Its keys are derived from the keys in this sealer's
+   * key file.
+   */
   public TextSigner signer() {
     return new TextSigner(keys.stream().map(SecretKey::getEncoded).toList());
   }
@@ -103,7 +106,10 @@ public final class SecretSealer {
     }
   }
 
-  /** Unseals a secret. Empty if none of this sealer's keys sealed it for this access key id, or if it was altered. */
+  /**
+   * Unseals a secret. Empty if none of this sealer's keys sealed it for this access key id, or if
+   * it was altered.
+   */
   public Optional<String> unseal(String accessKeyId, String sealed) {
     return keys.stream().flatMap(key -> unseal(key, accessKeyId, sealed).stream()).findFirst();
   }
@@ -139,7 +145,8 @@ public final class SecretSealer {
   }
 
   /**
-   * Whether the key file belongs to the cluster with these accounts. That is the case if it decrypts at least one of their secrets, or if they have no access keys.
+   * Whether the key file belongs to the cluster with these accounts. That is the case if it
+   * decrypts at least one of their secrets, or if they have no access keys.
    */
   public boolean fits(Collection<Account> accounts) {
     List<Account.StoredAccessKey> stored =

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.CredentialLookup.Credential;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.AccessKey;
@@ -29,17 +29,18 @@ public final class SessionAuthenticator {
   private static final Duration LINK_VALIDITY = Duration.ofMinutes(2);
   private static final Duration RENEWED_WHEN_LEFT = Duration.ofMinutes(25);
   private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
-  // Prefixes under which ended sessions and used sign-in links are stored in the nonce cache. They contain a space, so they cannot collide with the nonces of requests.
+  // Prefixes under which ended sessions and used sign-in links are stored in the nonce cache. They
+  // contain a space, so they cannot collide with the nonces of requests.
   private static final String END = "session ";
   private static final String LINK = "link ";
 
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final CredentialLookup credentials;
   private final NonceCache nonces;
   private final NonceLog log;
 
   SessionAuthenticator(
-      ClusterView view, CredentialLookup credentials, NonceCache nonces, NonceLog log) {
+      ClusterStateReplica view, CredentialLookup credentials, NonceCache nonces, NonceLog log) {
     this.view = view;
     this.credentials = credentials;
     this.nonces = nonces;
@@ -73,7 +74,7 @@ public final class SessionAuthenticator {
    * @throws RefusedException with {@code NOT_PERMITTED} for a token or session, which could
    *     otherwise prolong itself
    */
-  public SignInLink link(Identity caller, String linkId, Instant now) {
+  public SignInLink link(CallerIdentity caller, String linkId, Instant now) {
     Credential credential = credentials.read(view, caller.accessKeyId());
     if (!caller.hasSigned() || credential.identity().isEmpty()) {
       throw RefusedException.notPermitted(
@@ -86,7 +87,8 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Verifies a one-time sign-in link, and marks it as used at this coordinator. The caller must then call {@link Authenticator#checkReplay} to detect an earlier use at another coordinator.
+   * Verifies a one-time sign-in link, and marks it as used at this coordinator. The caller must
+   * then call {@link Authenticator#checkReplay} to detect an earlier use at another coordinator.
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the link is invalid, used or expired
    */
@@ -112,8 +114,11 @@ public final class SessionAuthenticator {
         .remedy("for a new link", "console");
   }
 
-  /** Creates the first token of a session for a caller who has presented a valid one-time sign-in link. */
-  public SessionToken start(Identity caller, String sessionId, Instant now) {
+  /**
+   * Creates the first token of a session for a caller who has presented a valid one-time sign-in
+   * link.
+   */
+  public SessionToken start(CallerIdentity caller, String sessionId, Instant now) {
     return claim(
         new AccessKey(caller.accessKeyId(), credentials.read(view, caller.accessKeyId()).secret()),
         sessionId,
@@ -121,15 +126,16 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Returns the secret that the console's JavaScript must send with each request in addition to the session cookie, like a CSRF token. The token must have
-   * been accepted before.
+   * Returns the secret that the console's JavaScript must send with each request in addition to the
+   * session cookie, like a CSRF token. The token must have been accepted before.
    */
   public String pageSecret(SessionToken token) {
     return token.pageSecret(credentials.read(view, token.accessKeyId()).secret());
   }
 
   /**
-   * Authenticates a browser's request by the session token in its cookie and by {@code pageSecret}, which the console's JavaScript sends like a CSRF token.
+   * Authenticates a browser's request by the session token in its cookie and by {@code pageSecret},
+   * which the console's JavaScript sends like a CSRF token.
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
    */
@@ -142,7 +148,8 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Checks that a session token is still valid. This does not check the CSRF secret ({@link #pageSecret}), so use it only for a request that is already fully authenticated.
+   * Checks that a session token is still valid. This does not check the CSRF secret ({@link
+   * #pageSecret}), so use it only for a request that is already fully authenticated.
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
    */

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.CredentialLookup.Credential;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.AccessKey;
@@ -20,10 +20,10 @@ public final class TokenAuthenticator {
 
   private static final String SCHEME = "Bearer ";
 
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final CredentialLookup credentials;
 
-  TokenAuthenticator(ClusterView view, CredentialLookup credentials) {
+  TokenAuthenticator(ClusterStateReplica view, CredentialLookup credentials) {
     this.view = view;
     this.credentials = credentials;
   }
@@ -36,7 +36,7 @@ public final class TokenAuthenticator {
    * Creates a token for the access key that signed the request. Empty if the request itself used a
    * token or a session.
    */
-  public Optional<BearerToken> create(Identity identity, Instant expires) {
+  public Optional<BearerToken> create(CallerIdentity identity, Instant expires) {
     Credential credential = credentials.read(view, identity.accessKeyId());
     return credential.identity().equals(Optional.of(identity))
         ? Optional.of(

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.alibaba.ecs.EcsServices;
-import io.sealift.coordinator.alibaba.kms.KmsServices;
+import io.sealift.coordinator.alibaba.ecs.EcsActionContext;
+import io.sealift.coordinator.alibaba.kms.KmsActionContext;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.alibaba.rpc.RpcAuthenticator;
 import io.sealift.coordinator.alibaba.rpc.RpcServer;
@@ -13,13 +13,13 @@ import io.sealift.coordinator.api.rest.AuditResource;
 import io.sealift.coordinator.api.rest.BackupsResource;
 import io.sealift.coordinator.api.rest.DownloadsResource;
 import io.sealift.coordinator.api.rest.DryRunKeyChecks;
+import io.sealift.coordinator.api.rest.HealthAndOpenApiResource;
 import io.sealift.coordinator.api.rest.HoldsResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
 import io.sealift.coordinator.api.rest.JobsResource;
 import io.sealift.coordinator.api.rest.JoinResource;
 import io.sealift.coordinator.api.rest.KeysResource;
-import io.sealift.coordinator.api.rest.MetaResource;
 import io.sealift.coordinator.api.rest.NamesResource;
 import io.sealift.coordinator.api.rest.OperationsResource;
 import io.sealift.coordinator.api.rest.QuotasResource;
@@ -40,13 +40,13 @@ import io.sealift.coordinator.http.SessionCookie;
 import io.sealift.coordinator.problem.ProblemMonitor;
 import io.sealift.coordinator.problem.WebhookNotifier;
 import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.query.ImageNameReader;
 import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.server.ConnectionGuard;
-import io.sealift.net.server.GuardedTransport;
+import io.sealift.net.server.ConnectionLimitingTransport;
 import io.sealift.net.server.PathProbeHandler;
 import io.sealift.net.server.TcpSocketTuning;
 import io.sealift.runtime.config.Loopback;
@@ -128,24 +128,24 @@ public final class ApiServer implements AutoCloseable {
     Routes routes = api.apply(cookie);
     this.methods = routes.methods();
     this.server =
-        server(vertx, ListenerOptions.of(settings))
+        server(vertx, HttpListenerOptions.of(settings))
             .requestHandler(byPath(rpc, console, routes.handler()));
     this.newPlainServer =
         () ->
-            server(vertx, ListenerOptions.plain(settings))
+            server(vertx, HttpListenerOptions.plain(settings))
                 .requestHandler(
                     byPath(rpc, console, api.apply(SessionCookie.IN_THE_CLEAR).handler()));
     Handler<HttpServerRequest> page =
         MetricsRoute.addTo(newRoutes.apply(cookie), services, problems).handler();
-    this.metrics = server(vertx, ListenerOptions.ofMetrics(settings)).requestHandler(page);
-    this.plainMetrics = server(vertx, ListenerOptions.plain(settings)).requestHandler(page);
+    this.metrics = server(vertx, HttpListenerOptions.ofMetrics(settings)).requestHandler(page);
+    this.plainMetrics = server(vertx, HttpListenerOptions.plain(settings)).requestHandler(page);
     problems.start(
         new WebhookNotifier(services.webhooks(), services.commands()), services.coordinatorId());
   }
 
   public static Vertx newVertx(ApiSettings settings) {
     VertxOptions options = new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4);
-    return GuardedTransport.vertx(options, settings.limits());
+    return ConnectionLimitingTransport.vertx(options, settings.limits());
   }
 
   private static HttpServer server(Vertx vertx, HttpServerOptions options) {
@@ -175,14 +175,14 @@ public final class ApiServer implements AutoCloseable {
 
   private RpcServer rpc(RequestPipeline pipeline, ApiServices services) {
     RpcActionRegistry actions =
-        ApiActions.of(
-            new EcsServices(
+        RpcActionRegistryFactory.of(
+            new EcsActionContext(
                 services.view(),
                 services.progress(),
                 services.agents(),
                 services.catalogPolicy(),
                 services.ids()),
-            new KmsServices(services.view(), services.operations(), settings.kmsRegion()));
+            new KmsActionContext(services.view(), services.operations(), settings.kmsRegion()));
     return new RpcServer(
         pipeline, new RpcAuthenticator(services.authenticator(), settings.oldSignature()), actions);
   }
@@ -207,7 +207,7 @@ public final class ApiServer implements AutoCloseable {
     new HoldsResource().addTo(routes);
     new JobsResource(services.operations(), allJobs, services.dryRun(), keyTrials).addTo(routes);
     new ImportsResource(offers).addTo(routes);
-    new NamesResource(new NameReader(catalog, jobs, services.catalogPolicy())).addTo(routes);
+    new NamesResource(new ImageNameReader(catalog, jobs, services.catalogPolicy())).addTo(routes);
     new SnapshotsResource(catalog).addTo(routes);
     new KeysResource(catalog).addTo(routes);
     new QuotasResource().addTo(routes);
@@ -235,7 +235,7 @@ public final class ApiServer implements AutoCloseable {
     new RecoveryResource().addTo(routes);
     new BackupsResource(services.backups()).addTo(routes);
     new OperationsResource(catalog, services.archive()).addTo(routes);
-    new MetaResource(services.health()::whyNotReady).addTo(routes);
+    new HealthAndOpenApiResource(services.health()::whyNotReady).addTo(routes);
     new SessionsResource(services.authenticator(), cookie, services.ids()).addTo(routes);
     return routes;
   }
@@ -257,7 +257,9 @@ public final class ApiServer implements AutoCloseable {
         });
   }
 
-  /** Returns the HTTP methods that each route's path supports. A path parameter starts with a colon. */
+  /**
+   * Returns the HTTP methods that each route's path supports. A path parameter starts with a colon.
+   */
   Map<String, List<String>> methods() {
     return methods;
   }
@@ -272,7 +274,9 @@ public final class ApiServer implements AutoCloseable {
     return listen(server, settings.bindHost(), settings.port());
   }
 
-  /** Also serves the API without TLS on this port of 127.0.0.1. Does nothing if the port is empty. */
+  /**
+   * Also serves the API without TLS on this port of 127.0.0.1. Does nothing if the port is empty.
+   */
   public void startOnLoopback(Optional<Integer> port) throws IOException, InterruptedException {
     hasLoopback = port.isPresent();
     if (hasLoopback) {
@@ -281,7 +285,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Starts the metrics server, and returns its port. It shares the API's connection limits. On a loopback address, it uses plain HTTP if {@link #startOnLoopback} has opened a port before.
+   * Starts the metrics server, and returns its port. It shares the API's connection limits. On a
+   * loopback address, it uses plain HTTP if {@link #startOnLoopback} has opened a port before.
    */
   public int startMetrics(String host, int port) throws IOException, InterruptedException {
     return listen(hasLoopback && Loopback.isLoopback(host) ? plainMetrics : metrics, host, port);

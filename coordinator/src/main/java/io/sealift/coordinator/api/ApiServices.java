@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.access.KafkaAccess;
+import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.api.rest.DryRun;
@@ -13,9 +13,9 @@ import io.sealift.coordinator.problem.ProblemMonitor;
 import io.sealift.coordinator.problem.WebhookClient;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.Archive;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
+import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.IdSource;
@@ -33,8 +33,8 @@ import java.util.Optional;
 public record ApiServices(
     String coordinatorId,
     CommandSender commands,
-    ClusterView view,
-    Archive archive,
+    ClusterStateReplica view,
+    JobArchive archive,
     LiveAgents agents,
     ProgressAggregator progress,
     Authenticator authenticator,
@@ -48,7 +48,7 @@ public record ApiServices(
     CoordinatorAudit audits,
     Optional<AuditReader> auditLog,
     CoordinatorHealth health,
-    KafkaAccess kafkaAccess,
+    KafkaAccessProvisioner kafkaAccess,
     ClusterCertificates certificates,
     ClusterBackups backups,
     IdSource ids,

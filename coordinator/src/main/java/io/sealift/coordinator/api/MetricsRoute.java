@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Serves Prometheus metrics at {@code /metrics}. The endpoint needs no login and shows the jobs of all accounts, so it has its own port.
+ * Serves Prometheus metrics at {@code /metrics}. The endpoint needs no login and shows the jobs of
+ * all accounts, so it has its own port.
  */
 final class MetricsRoute {
   private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";

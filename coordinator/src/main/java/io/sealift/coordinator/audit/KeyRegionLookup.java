@@ -1,6 +1,6 @@
 package io.sealift.coordinator.audit;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import java.util.Optional;
 
 /** Finds the region of an encryption key, for audit records. */
@@ -9,7 +9,7 @@ public interface KeyRegionLookup {
   /** Returns the region of a key, or empty for an unknown id. */
   Optional<String> region(String keyId);
 
-  static KeyRegionLookup of(ClusterView view) {
+  static KeyRegionLookup of(ClusterStateReplica view) {
     return keyId ->
         view.read(state -> state.key(keyId)).map(key -> key.description().region().value());
   }

@@ -61,7 +61,8 @@ public final class RequestAudit {
   }
 
   /**
-   * Marks the request as an administrator's access to another account, so that it is always audited. An empty {@code other} means all accounts.
+   * Marks the request as an administrator's access to another account, so that it is always
+   * audited. An empty {@code other} means all accounts.
    */
   public void markCrossAccount(Optional<AccountId> other) {
     oversees = true;
@@ -102,14 +103,16 @@ public final class RequestAudit {
   }
 
   /**
-   * Sets the versions that the request is about, with the ids of their images. The audit record then lists these ids and not those in the response, which may also show unaffected versions.
+   * Sets the versions that the request is about, with the ids of their images. The audit record
+   * then lists these ids and not those in the response, which may also show unaffected versions.
    */
   public void setVersions(Map<Integer, List<String>> imagesByVersion) {
     versions = Optional.of(new TreeMap<>(imagesByVersion));
   }
 
   /**
-   * Adds the resource ids in a response body to the audit record. Skips read requests, because their responses are never recorded.
+   * Adds the resource ids in a response body to the audit record. Skips read requests, because
+   * their responses are never recorded.
    */
   public void addResponse(Object body) {
     if (changes && versions.isEmpty()) {
@@ -118,7 +121,8 @@ public final class RequestAudit {
   }
 
   /**
-   * Audits the request as denied, although the client gets another error, such as "not found". Ordinary permission errors are recognized without this call.
+   * Audits the request as denied, although the client gets another error, such as "not found".
+   * Ordinary permission errors are recognized without this call.
    */
   public void deny() {
     denied = true;
@@ -135,7 +139,9 @@ public final class RequestAudit {
     refused(refusal.reason(), refusal.code().name());
   }
 
-  /** Records that the request was refused. {@code code} is the error code that the client received. */
+  /**
+   * Records that the request was refused. {@code code} is the error code that the client received.
+   */
   public void refused(RefusalReason reason, String code) {
     denied |= reason.isDenial();
     if (denied || changes || oversees) {

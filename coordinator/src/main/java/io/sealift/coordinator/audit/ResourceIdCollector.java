@@ -21,7 +21,8 @@ final class ResourceIdCollector {
   private static final int MAX_THINGS = 50;
   private static final int MAX_DEPTH = 8;
   private static final Pattern INDEX = Pattern.compile("\\.[0-9]{1,4}(?=\\.|$)");
-  // Id fields to ignore. They identify the request or its sender, which the audit record stores separately.
+  // Id fields to ignore. They identify the request or its sender, which the audit record stores
+  // separately.
   private static final Set<String> NOT_RESOURCES =
       Set.of("requestid", "hostid", "ownerid", "resourceownerid", "taskids");
   // The request fields that list accounts that an image is shared with, or no longer shared with.
@@ -108,7 +109,8 @@ final class ResourceIdCollector {
     }
   }
 
-  // Adds an id to the set, or only counts it once the set is full, so that a huge request cannot inflate its audit record.
+  // Adds an id to the set, or only counts it once the set is full, so that a huge request cannot
+  // inflate its audit record.
   private void put(Set<String> things, String value) {
     String id = shortened(value);
     if (things.size() < MAX_THINGS) {

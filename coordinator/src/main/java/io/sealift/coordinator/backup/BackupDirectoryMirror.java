@@ -59,7 +59,8 @@ final class BackupDirectoryMirror implements AutoCloseable {
     try {
       // Throws if the directory is missing, on purpose: its drive may be unmounted.
       Object device = Files.getAttribute(path, "unix:dev");
-      // Skip a backup that the directory already has. Otherwise, after this machine is rolled back, an old backup would be stored again and count as the newest.
+      // Skip a backup that the directory already has. Otherwise, after this machine is rolled back,
+      // an old backup would be stored again and count as the newest.
       if (directory.list().stream()
           .noneMatch(one -> one.backup().id().equals(newest.backup().id()))) {
         directory.pruneAround(

@@ -15,13 +15,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The result of one pass of the periodic backup loop, from which each machine's backup status is derived. A backup counts as stored only once its receiver has verified the file.
+ * The result of one pass of the periodic backup loop, from which each machine's backup status is
+ * derived. A backup counts as stored only once its receiver has verified the file.
  *
  * @param own the head office's backups, the newest first
  * @param isCurrent whether the newest one has all changes that matter
  * @param failure why the last attempt to make one has failed
- * @param copy the result of copying the newest backup to the user's backup directory, if there is one
- * @param excess describes the backup's largest part, if the backup is too large to send to sites and is on no other disk
+ * @param copy the result of copying the newest backup to the user's backup directory, if there is
+ *     one
+ * @param excess describes the backup's largest part, if the backup is too large to send to sites
+ *     and is on no other disk
  */
 @RecordBuilder
 record BackupRoundResult(
@@ -31,15 +34,18 @@ record BackupRoundResult(
     Optional<String> failure,
     Optional<BackupDirectoryMirror.Result> copy,
     Optional<String> excess,
-    List<RegionBackups> regions)
+    List<RegionBackupStatus> regions)
     implements BackupRoundResultBuilder.With {
-  /** The age at which a backup counts as outdated. It is long enough for a machine to be off over a weekend. */
+  /**
+   * The age at which a backup counts as outdated. It is long enough for a machine to be off over a
+   * weekend.
+   */
   private static final Duration OLD = Duration.ofDays(3);
 
   /** The state before the first backup round has run. */
   static final BackupRoundResult NONE = withoutKey(List.of());
 
-  static BackupRoundResult withoutKey(List<RegionBackups> regions) {
+  static BackupRoundResult withoutKey(List<RegionBackupStatus> regions) {
     return new BackupRoundResult(
         Optional.empty(),
         List.of(),
@@ -81,7 +87,10 @@ record BackupRoundResult(
         .findFirst();
   }
 
-  /** Returns the backup status of the head office, followed by that of each region. Never uses {@code PENDING}; the caller applies that grace period. */
+  /**
+   * Returns the backup status of the head office, followed by that of each region. Never uses
+   * {@code PENDING}; the caller applies that grace period.
+   */
   List<MachineBackupJson> machines(BackupClockReadings time) {
     MachineBackupJson headOffice = headOffice(time);
     return Stream.concat(
@@ -136,7 +145,8 @@ record BackupRoundResult(
     if (awaitsDirectory()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
-    // Report a backup that is too large to send as UNSENT even if a remote site has an older equivalent, because that copy will never be refreshed.
+    // Report a backup that is too large to send as UNSENT even if a remote site has an older
+    // equivalent, because that copy will never be refreshed.
     if (excess.isPresent() && branches().findAny().isPresent()) {
       return row.in(
           BackupState.UNSENT,
@@ -153,7 +163,10 @@ record BackupRoundResult(
     return row.in(BackupState.UNSENT, "no branch has received it yet");
   }
 
-  /** Whether the newest backup waits only for remote sites: it is not too large to send, and no copy to the user's backup directory is pending. */
+  /**
+   * Whether the newest backup waits only for remote sites: it is not too large to send, and no copy
+   * to the user's backup directory is pending.
+   */
   boolean isReadyForBranches() {
     return !awaitsDirectory() && excess.isEmpty();
   }
@@ -167,7 +180,7 @@ record BackupRoundResult(
     return copy.filter(result -> result.backupId().equals(own.get(0).backup().id()));
   }
 
-  private Stream<RegionBackups> branches() {
+  private Stream<RegionBackupStatus> branches() {
     return regions.stream().filter(region -> !region.isLocal() && region.report().isPresent());
   }
 
@@ -184,8 +197,9 @@ record BackupRoundResult(
   }
 
   private MachineBackupJson region(
-      RegionBackups region, MachineBackupJson headOffice, BackupClockReadings time) {
-    // If the region runs on the head office's machine, its key ring reaches other machines only inside the head office's backup.
+      RegionBackupStatus region, MachineBackupJson headOffice, BackupClockReadings time) {
+    // If the region runs on the head office's machine, its key ring reaches other machines only
+    // inside the head office's backup.
     boolean isInside = region.isLocal() || region.report().isEmpty();
     List<String> places = isInside ? headOffice.keptAt() : List.of(MachineBackupJson.HEAD_OFFICE);
     MachineStatus row =

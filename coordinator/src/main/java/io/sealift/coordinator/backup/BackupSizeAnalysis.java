@@ -18,7 +18,8 @@ final class BackupSizeAnalysis {
   private BackupSizeAnalysis() {}
 
   /**
-   * Describes the group of journal records that takes the most bytes, such as {@code the jobs of account acme}. Reads all entities.
+   * Describes the group of journal records that takes the most bytes, such as {@code the jobs of
+   * account acme}. Reads all entities.
    */
   static String heaviest(Collection<Entity> entities) {
     Map<String, Long> bytes = new TreeMap<>();
@@ -47,7 +48,8 @@ final class BackupSizeAnalysis {
     } else if (entity instanceof Snapshot snapshot) {
       return "the images of account " + snapshot.account();
     }
-    // Group other records by the first two path elements of their journal key: the record type and, for aliases, groups and names, the account.
+    // Group other records by the first two path elements of their journal key: the record type and,
+    // for aliases, groups and names, the account.
     return "the records " + entity.key().replaceFirst("^([^/]+/([^/]+/)?).*", "$1");
   }
 }

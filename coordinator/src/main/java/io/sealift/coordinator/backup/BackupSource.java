@@ -8,7 +8,8 @@ import java.util.Map;
 /** Reads the head office's data for a backup. Both methods may block. */
 public interface BackupSource {
   /**
-   * Returns the secrets and settings to back up, keyed by the name of their section in the backup. It is called every few seconds.
+   * Returns the secrets and settings to back up, keyed by the name of their section in the backup.
+   * It is called every few seconds.
    */
   Map<String, BackupContents> parts() throws IOException;
 

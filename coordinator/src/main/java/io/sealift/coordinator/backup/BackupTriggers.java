@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionSettings;
@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Decides which changes of the cluster state trigger a new backup of the head office. These are rights, rules and versions, which a restore cannot recover from the stores. A site cannot change them at will, so it cannot force other sites to download backups.
+ * Decides which changes of the cluster state trigger a new backup of the head office. These are
+ * rights, rules and versions, which a restore cannot recover from the stores. A site cannot change
+ * them at will, so it cannot force other sites to download backups.
  */
 final class BackupTriggers {
   private BackupTriggers() {}
@@ -40,7 +42,7 @@ final class BackupTriggers {
             state.all(Account.class, Account.KIND),
             state.all(Share.class, Share.KIND),
             state.all(Quota.class, Quota.KIND),
-            state.all(NameRecord.class, NameRecord.KIND),
+            state.all(ImageNameRecord.class, ImageNameRecord.KIND),
             state.all(Version.class, Version.KIND),
             state.all(Region.class, Region.KIND),
             state.all(RegionSettings.class, RegionSettings.KIND),
@@ -52,14 +54,15 @@ final class BackupTriggers {
   }
 
   /**
-   * Hashes all state that triggers a new backup when it changes. The hash may appear in the backup's unencrypted header, because the secrets in {@code parts} make it unguessable.
+   * Hashes all state that triggers a new backup when it changes. The hash may appear in the
+   * backup's unencrypted header, because the secrets in {@code parts} make it unguessable.
    *
    * @param request changes each time that an administrator asks for a backup
    */
   static String state(
       List<Entity> entities,
       Map<String, BackupContents> parts,
-      List<RegionBackups> regions,
+      List<RegionBackupStatus> regions,
       PublicRecoveryKey key,
       byte[] request)
       throws IOException {
@@ -70,10 +73,12 @@ final class BackupTriggers {
     for (Entity entity : entities) {
       digest.update(json.writeValueAsBytes(decided(entity)));
     }
-    for (RegionBackups region : regions) {
-      // Trigger a backup when a region's key ring backup switches to the new recovery key, because the old recovery key may be lost.
+    for (RegionBackupStatus region : regions) {
+      // Trigger a backup when a region's key ring backup switches to the new recovery key, because
+      // the old recovery key may be lost.
       digest.update(json.writeValueAsBytes(region.last().map(last -> last.backup().isFor(key))));
-      // Trigger a backup at each change of a key ring on the head office's machine, because only the head office's backup carries that ring to other machines.
+      // Trigger a backup at each change of a key ring on the head office's machine, because only
+      // the head office's backup carries that ring to other machines.
       digest.update(
           json.writeValueAsBytes(
               region
@@ -84,7 +89,10 @@ final class BackupTriggers {
     return Hashes.shortName(digest.digest());
   }
 
-  /** Returns the entity without the fields that only track running work, so that they trigger no backup. */
+  /**
+   * Returns the entity without the fields that only track running work, so that they trigger no
+   * backup.
+   */
   private static Object decided(Entity entity) {
     if (entity instanceof Version version) {
       return version.withCopies(List.of()).withExpiredAt(Map.of());

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -74,13 +74,13 @@ public final class ClusterBackups implements AutoCloseable {
       BiConsumer<RegionId, ViewMessage> sender) {}
 
   private final CoordinatorFiles files;
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final InstantSource clock;
   private final InstantSource steady;
   private final HeadOfficeBackupScheduler own;
   private final Optional<BackupDirectoryMirror> copy;
   private final BackgroundScheduler thread = new BackgroundScheduler("backups");
-  private final Map<Region, BackupExchange> exchanges = new ConcurrentHashMap<>();
+  private final Map<Region, SiteBackupSynchronizer> exchanges = new ConcurrentHashMap<>();
   private final Map<String, Instant> lagsSince = new ConcurrentHashMap<>();
   private final AtomicBoolean hasNews = new AtomicBoolean();
   private final AtomicLong requested = new AtomicLong();
@@ -102,7 +102,7 @@ public final class ClusterBackups implements AutoCloseable {
       CoordinatorFiles files,
       Optional<Path> directory,
       BackupSource source,
-      ClusterView view,
+      ClusterStateReplica view,
       InstantSource clock,
       InstantSource steady) {
     this.files = files;
@@ -138,8 +138,8 @@ public final class ClusterBackups implements AutoCloseable {
   }
 
   /** Returns the object that exchanges backups with the region's current machine, or creates it. */
-  private BackupExchange exchange(Region region) {
-    return exchanges.computeIfAbsent(region, any -> new BackupExchange(region, files));
+  private SiteBackupSynchronizer exchange(Region region) {
+    return exchanges.computeIfAbsent(region, any -> new SiteBackupSynchronizer(region, files));
   }
 
   /** Asks for new backups of all machines, and returns at once. */
@@ -164,7 +164,7 @@ public final class ClusterBackups implements AutoCloseable {
         return;
       }
       Optional<PublicRecoveryKeyFile> recovery = PublicRecoveryKeyFile.read(files);
-      Map<BackupExchange, RegionBackups> regions = receive(sites, time);
+      Map<SiteBackupSynchronizer, RegionBackupStatus> regions = receive(sites, time);
       if (recovery.isEmpty()) {
         end(BackupRoundResult.withoutKey(List.copyOf(regions.values())), time, true);
         return;
@@ -182,8 +182,8 @@ public final class ClusterBackups implements AutoCloseable {
     }
   }
 
-  private Map<BackupExchange, RegionBackups> receive(SiteChannel sites, BackupClockReadings time)
-      throws IOException {
+  private Map<SiteBackupSynchronizer, RegionBackupStatus> receive(
+      SiteChannel sites, BackupClockReadings time) throws IOException {
     List<Region> active =
         view.read(
             state ->
@@ -191,10 +191,10 @@ public final class ClusterBackups implements AutoCloseable {
                     .filter(one -> !one.isRemoved())
                     .toList());
     exchanges.keySet().retainAll(active);
-    Map<BackupExchange, RegionBackups> regions = new LinkedHashMap<>();
+    Map<SiteBackupSynchronizer, RegionBackupStatus> regions = new LinkedHashMap<>();
     for (Region region : active) {
       RegionId id = region.region();
-      BackupExchange exchange = exchange(region);
+      SiteBackupSynchronizer exchange = exchange(region);
       regions.put(
           exchange,
           exchange.update(
@@ -223,7 +223,8 @@ public final class ClusterBackups implements AutoCloseable {
           Directories.createMissingPrivate(files.backups());
           AtomicFile.writePrivate(file, String.join("\n", all));
         } catch (IOException e) {
-          // Ignore the failure, so that old backups are still deleted when the disk is full. The next call tries to write the file again.
+          // Ignore the failure, so that old backups are still deleted when the disk is full. The
+          // next call tries to write the file again.
           return Set.copyOf(all);
         }
       }
@@ -234,14 +235,14 @@ public final class ClusterBackups implements AutoCloseable {
 
   private void saveAndSend(
       PublicRecoveryKeyFile recovery,
-      Map<BackupExchange, RegionBackups> exchanged,
+      Map<SiteBackupSynchronizer, RegionBackupStatus> exchanged,
       SiteChannel sites,
       BackupClockReadings time)
       throws IOException, InterruptedException {
-    List<RegionBackups> regions = List.copyOf(exchanged.values());
+    List<RegionBackupStatus> regions = List.copyOf(exchanged.values());
     boolean isForced =
         finished < begun
-            && (exchanged.keySet().stream().noneMatch(BackupExchange::isAsked)
+            && (exchanged.keySet().stream().noneMatch(SiteBackupSynchronizer::isAsked)
                 || begunAt.plus(RING_TIMEOUT).isBefore(time.steady()));
     own.update(recovery, regions, isForced, sites.owner().getAsBoolean(), time);
     PublicRecoveryKey key = recovery.keys().current();
@@ -249,8 +250,8 @@ public final class ClusterBackups implements AutoCloseable {
     // Send nothing before a restore is confirmed, because the sites may hold newer backups.
     boolean isConfirmed = view.read(Restore::of).map(Restore::confirmed).orElse(true);
     boolean maySend = isConfirmed && sites.owner().getAsBoolean();
-    for (Map.Entry<BackupExchange, RegionBackups> site : exchanged.entrySet()) {
-      RegionBackups region = site.getValue();
+    for (Map.Entry<SiteBackupSynchronizer, RegionBackupStatus> site : exchanged.entrySet()) {
+      RegionBackupStatus region = site.getValue();
       if (maySend && region.isOnline() && !region.isLocal() && region.pins(key)) {
         site.getKey()
             .nextPiece(region, stored, time)

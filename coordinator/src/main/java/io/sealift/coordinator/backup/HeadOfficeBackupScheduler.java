@@ -1,7 +1,7 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
@@ -40,11 +40,15 @@ final class HeadOfficeBackupScheduler {
   private static final Duration DELAY = Duration.ofSeconds(10);
 
   /**
-   * The delay between a change and its backup on a standby coordinator. It is long, because the active coordinator's backup usually appears in their shared directory.
+   * The delay between a change and its backup on a standby coordinator. It is long, because the
+   * active coordinator's backup usually appears in their shared directory.
    */
   private static final Duration STANDBY_DELAY = Duration.ofMinutes(2);
 
-  /** The pause after a backup, as a multiple of its duration, so that backups take at most 5 % of the time. */
+  /**
+   * The pause after a backup, as a multiple of its duration, so that backups take at most 5 % of
+   * the time.
+   */
   private static final int PAUSE_FACTOR = 20;
 
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(20);
@@ -52,7 +56,7 @@ final class HeadOfficeBackupScheduler {
   private final BackupDirectory directory;
   private final Path requestFile;
   private final BackupSource source;
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final InstantSource steady;
   private final RetryTimer attempts = new RetryTimer();
   private Optional<Instant> dueSince = Optional.empty();
@@ -64,7 +68,7 @@ final class HeadOfficeBackupScheduler {
   private String heaviest = "";
 
   HeadOfficeBackupScheduler(
-      CoordinatorFiles files, BackupSource source, ClusterView view, InstantSource steady) {
+      CoordinatorFiles files, BackupSource source, ClusterStateReplica view, InstantSource steady) {
     this.directory = new BackupDirectory(files.backupsOfHeadOffice());
     this.requestFile = files.backups().resolve("last-request");
     this.source = source;
@@ -88,7 +92,10 @@ final class HeadOfficeBackupScheduler {
     return failure;
   }
 
-  /** If the newest backup is too large to send to the sites, describes the records that take the most space in it. */
+  /**
+   * If the newest backup is too large to send to the sites, describes the records that take the
+   * most space in it.
+   */
   Optional<String> excess(List<StoredBackup> stored) {
     if (stored.isEmpty() || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_SIZE) {
       return Optional.empty();
@@ -106,7 +113,7 @@ final class HeadOfficeBackupScheduler {
    */
   void update(
       PublicRecoveryKeyFile recovery,
-      List<RegionBackups> regions,
+      List<RegionBackupStatus> regions,
       boolean isForced,
       boolean isOwner,
       BackupClockReadings time)
@@ -121,7 +128,9 @@ final class HeadOfficeBackupScheduler {
               recovery.keys().current(),
               lastRequest(isForced));
       List<StoredBackup> stored = list(recovery.keys().current());
-      // If this coordinator has already saved this state, also accept the second newest backup. Otherwise two coordinators with different settings would take turns writing backups endlessly.
+      // If this coordinator has already saved this state, also accept the second newest backup.
+      // Otherwise two coordinators with different settings would take turns writing backups
+      // endlessly.
       Optional<StoredBackup> last =
           stored.stream()
               .limit(state.equals(savedState) ? 2 : 1)
@@ -146,7 +155,9 @@ final class HeadOfficeBackupScheduler {
   }
 
   /**
-   * Returns the random id of the last backup request by a user, after replacing the id if {@code isNew}. The id is hashed into each backup's header, so that no older backup counts as equivalent to the requested one.
+   * Returns the random id of the last backup request by a user, after replacing the id if {@code
+   * isNew}. The id is hashed into each backup's header, so that no older backup counts as
+   * equivalent to the requested one.
    */
   private byte[] lastRequest(boolean isNew) throws IOException {
     if (isNew) {
@@ -167,19 +178,19 @@ final class HeadOfficeBackupScheduler {
   private void write(
       PublicRecoveryKeyFile recovery,
       Map<String, BackupContents> parts,
-      List<RegionBackups> regions,
+      List<RegionBackupStatus> regions,
       String state,
       BackupClockReadings time)
       throws IOException, InterruptedException {
     // Keep the backups that sites are still receiving, or a slow site might never get a whole one.
     List<String> inTransit =
         regions.stream()
-            .filter(RegionBackups::isOnline)
+            .filter(RegionBackupStatus::isOnline)
             .flatMap(
                 region -> region.report().flatMap(AgentMessage.BackupsChecked::receiving).stream())
             .toList();
     Map<String, BackupContents> all = new HashMap<>(parts);
-    all.putAll(SavedKeyRings.of(regions, view.read(HeadOfficeBackupScheduler::cluster)));
+    all.putAll(KeyRingBackupBundler.of(regions, view.read(HeadOfficeBackupScheduler::cluster)));
     SealedBackup.Content content = source.withJournal(all);
     var label =
         new SealedBackup.Label(
@@ -212,7 +223,8 @@ final class HeadOfficeBackupScheduler {
   }
 
   /**
-   * Returns the name that groups this cluster's backups for retention, derived from the cluster's creation time. It survives a restore, but changes if the cluster starts with an empty journal.
+   * Returns the name that groups this cluster's backups for retention, derived from the cluster's
+   * creation time. It survives a restore, but changes if the cluster starts with an empty journal.
    */
   private static String series(ClusterState state) {
     return "begun-"

@@ -13,10 +13,15 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Temporarily stores key rings until a joining machine fetches them. Each ring is encrypted under a key that appears only in that machine's {@code sealift join} command. The files expire and are not backed up, so an old command in a shell's history is harmless.
+ * Temporarily stores key rings until a joining machine fetches them. Each ring is encrypted under a
+ * key that appears only in that machine's {@code sealift join} command. The files expire and are
+ * not backed up, so an old command in a shell's history is harmless.
  */
 public record JoinKeyRingStore(Path directory) {
-  /** How long a key ring is kept: the join token's validity of one hour, plus time to repeat an interrupted join. */
+  /**
+   * How long a key ring is kept: the join token's validity of one hour, plus time to repeat an
+   * interrupted join.
+   */
   private static final Duration KEPT = Duration.ofHours(2);
 
   /**
@@ -32,7 +37,10 @@ public record JoinKeyRingStore(Path directory) {
     }
   }
 
-  /** Returns the encrypted key ring stored for this join token, or empty if there is none or it has expired. */
+  /**
+   * Returns the encrypted key ring stored for this join token, or empty if there is none or it has
+   * expired.
+   */
   public Optional<String> find(JoinToken token) {
     try {
       return fileOf(token).read();

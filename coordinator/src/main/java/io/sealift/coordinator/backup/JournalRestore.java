@@ -38,7 +38,7 @@ public final class JournalRestore {
   private final PostRestoreRecords mark = new PostRestoreRecords();
   private final JournalSummary summary;
 
-  /** Opens the bytes that {@link JournalTopic#backUp} wrote. It is called several times. */
+  /** Opens the bytes that {@link JournalTopicClient#backUp} wrote. It is called several times. */
   @FunctionalInterface
   public interface Source {
     InputStream open() throws IOException;
@@ -54,7 +54,8 @@ public final class JournalRestore {
     this.name = name;
     this.source = source;
     this.summary = read(mark::read, record -> {});
-    // Report unreadable records only after the file's checksum is verified. Otherwise damage would be mistaken for data from another Sealift release.
+    // Report unreadable records only after the file's checksum is verified. Otherwise damage would
+    // be mistaken for data from another Sealift release.
     Optional<String> unreadable = summary.unreadable();
     if (unreadable.isPresent()) {
       throw new IOException(
@@ -75,7 +76,10 @@ public final class JournalRestore {
    * @throws IOException if the journal is not empty, or Kafka refuses
    */
   public void writeTo(
-      JournalTopic journal, Generation seen, Account.StoredAccessKey administratorKey, Instant now)
+      JournalTopicClient journal,
+      Generation seen,
+      Account.StoredAccessKey administratorKey,
+      Instant now)
       throws IOException {
     Map<String, Object> properties =
         journal.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
@@ -110,7 +114,9 @@ public final class JournalRestore {
       Consumer<ProducerRecord<String, byte @Nullable []>> journal)
       throws IOException {
     read((key, entity) -> {}, journal);
-    // Choose a generation above any that another coordinator may have seen, or that coordinator would refuse the journal. The current epoch second is high enough, because generations grow by less than one per second.
+    // Choose a generation above any that another coordinator may have seen, or that coordinator
+    // would refuse the journal. The current epoch second is high enough, because generations grow
+    // by less than one per second.
     long highest = Math.max(summary.generation().number(), seen.number());
     Generation generation = new Generation(Math.max(highest, now.getEpochSecond())).next();
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
@@ -127,7 +133,8 @@ public final class JournalRestore {
   }
 
   /**
-   * Reads the backup, and passes its valid records to both consumers. Drops records written by a fenced former owner of the engine, because they could look valid after Kafka's log compaction.
+   * Reads the backup, and passes its valid records to both consumers. Drops records written by a
+   * fenced former owner of the engine, because they could look valid after Kafka's log compaction.
    */
   private JournalSummary read(
       BiConsumer<String, Optional<Entity>> entities,
@@ -135,7 +142,7 @@ public final class JournalRestore {
       throws IOException {
     JournalSummary read = new JournalSummary();
     try (InputStream input = source.open()) {
-      BackupReader.read(
+      JournalBackupReader.read(
           name,
           input,
           record ->

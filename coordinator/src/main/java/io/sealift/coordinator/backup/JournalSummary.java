@@ -27,8 +27,8 @@ public final class JournalSummary {
   private final Map<String, String> unreadable = new TreeMap<>();
 
   /**
-   * The journal keys that had an unreadable record. Such a record stops a coordinator's replay, even if a
-   * later record replaces it.
+   * The journal keys that had an unreadable record. Such a record stops a coordinator's replay,
+   * even if a later record replaces it.
    */
   private final Set<String> fatal = new HashSet<>();
 
@@ -39,7 +39,10 @@ public final class JournalSummary {
 
   JournalSummary() {}
 
-  /** Adds the next journal record to the summary, and passes it to {@code valid} unless coordinators would ignore it because of its generation. */
+  /**
+   * Adds the next journal record to the summary, and passes it to {@code valid} unless coordinators
+   * would ignore it because of its generation.
+   */
   void read(
       String key,
       byte @Nullable [] value,
@@ -101,7 +104,8 @@ public final class JournalSummary {
   }
 
   /**
-   * Returns when the cluster was first started. A restore preserves this time; a start with an empty journal resets it.
+   * Returns when the cluster was first started. A restore preserves this time; a start with an
+   * empty journal resets it.
    */
   public Optional<Instant> createdAt() {
     return Optional.ofNullable(createdAt);

@@ -24,7 +24,10 @@ public record PublicRecoveryKeyFile(
     return new PublicRecoveryKeyFile(RecoveryKeys.of(key), key.headOffice(), Optional.empty());
   }
 
-  /** Reads the file from the coordinator's data directory. Returns empty until the cluster has a recovery key. */
+  /**
+   * Reads the file from the coordinator's data directory. Returns empty until the cluster has a
+   * recovery key.
+   */
   public static Optional<PublicRecoveryKeyFile> read(CoordinatorFiles files) throws IOException {
     return StateFile.shared(files.recovery(), PublicRecoveryKeyFile.class).read();
   }

@@ -13,9 +13,10 @@ final class RetryTimer {
   private int tries;
 
   /**
-   * Returns whether the backoff has elapsed, and if so, starts the next one. 
- * @param attempt identifies the action to retry; a new value resets the backoff 
- * @param steady the current monotonic time
+   * Returns whether the backoff has elapsed, and if so, starts the next one.
+   *
+   * @param attempt identifies the action to retry; a new value resets the backoff
+   * @param steady the current monotonic time
    */
   boolean isDue(Object attempt, Instant steady) {
     if (!last.equals(Optional.of(attempt))) {

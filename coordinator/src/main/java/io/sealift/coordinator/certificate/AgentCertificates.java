@@ -1,6 +1,6 @@
 package io.sealift.coordinator.certificate;
 
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.security.tls.CertificateExpiry;
@@ -19,7 +19,8 @@ import java.util.TreeMap;
 final class AgentCertificates {
   private static final Duration SILENCE = AgentMessage.RESTING_REPEAT.multipliedBy(2);
 
-  record PresentedCertificate(AgentName agent, X509Certificate certificate, Instant heardAt) {}
+  record PresentedCertificate(
+      QualifiedAgentId agent, X509Certificate certificate, Instant heardAt) {}
 
   private final Map<RegionId, PresentedCertificate> earliest = new TreeMap<>();
   private final Map<RegionId, PresentedCertificate> waiting = new HashMap<>();
@@ -48,7 +49,8 @@ final class AgentCertificates {
   }
 
   /**
-   * Removes and returns the candidates for renewal: for each region, the first certificate to expire among those presented since the last call.
+   * Removes and returns the candidates for renewal: for each region, the first certificate to
+   * expire among those presented since the last call.
    */
   synchronized List<PresentedCertificate> takeWaiting() {
     List<PresentedCertificate> taken = List.copyOf(waiting.values());

@@ -21,7 +21,8 @@ import java.util.Optional;
 /**
  * The settings of the certificate authority that the coordinator runs.
  *
- * @param directory contains the authority's certificate and key, and the certificates of this machine's processes
+ * @param directory contains the authority's certificate and key, and the certificates of this
+ *     machine's processes
  * @param lifetime of new and renewed certificates
  * @param joinUrl the coordinator's address for new sites
  * @param joinKafka Kafka's address for new sites
@@ -55,7 +56,10 @@ public record AuthoritySettings(
           "Address of Kafka for the sites that join. Default: `kafka.bootstrap-servers`.");
   public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL, JOIN_KAFKA);
 
-  /** Reads the settings. Returns empty if {@code authority.directory} is not set, so the coordinator signs no certificates. */
+  /**
+   * Reads the settings. Returns empty if {@code authority.directory} is not set, so the coordinator
+   * signs no certificates.
+   */
   public static Optional<AuthoritySettings> of(ConfigValues values) {
     return values
         .find(DIRECTORY)
@@ -68,7 +72,10 @@ public record AuthoritySettings(
                     values.find(JOIN_KAFKA)));
   }
 
-  /** Returns the client settings for connecting to Kafka as a super user, if the authority's directory has the certificate {@code admin}. */
+  /**
+   * Returns the client settings for connecting to Kafka as a super user, if the authority's
+   * directory has the certificate {@code admin}.
+   */
   public Optional<KafkaSettings> kafkaAdmin(String servers) {
     RoleCertificate admin = new RoleCertificate(directory.resolve(Principals.ADMIN));
     if (!admin.isPresent()) {

@@ -2,10 +2,10 @@ package io.sealift.coordinator.certificate;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.BrokerCertificateMonitor;
 import io.sealift.net.kafka.KafkaSettings;
@@ -42,8 +42,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Knows when the certificates of brokers, agents and this coordinator expire. Renews them if this coordinator has the authority's key. Every coordinator does this: a second renewal does no harm. Thread-safe; has a
- * thread.
+ * Knows when the certificates of brokers, agents and this coordinator expire. Renews them if this
+ * coordinator has the authority's key. Every coordinator does this: a second renewal does no harm.
+ * Thread-safe; has a thread.
  */
 public final class ClusterCertificates implements AutoCloseable {
   private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
@@ -51,7 +52,10 @@ public final class ClusterCertificates implements AutoCloseable {
   private static final int CHECKS_PER_LIFETIME = 30;
   private static final int RENEWAL_BYTES = 1 << 10;
 
-  /** The lifetime of a Kafka producer's certificate. It is practically unlimited, because producers cannot renew certificates. Their access ends with their access key instead. */
+  /**
+   * The lifetime of a Kafka producer's certificate. It is practically unlimited, because producers
+   * cannot renew certificates. Their access ends with their access key instead.
+   */
   private static final Duration PRODUCER_LIFETIME = Duration.ofDays(36_500);
 
   /** Sends a message to all agents. */
@@ -62,7 +66,7 @@ public final class ClusterCertificates implements AutoCloseable {
 
   private final Optional<AuthoritySettings> authority;
   private final String kafka;
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final InstantSource clock;
   private final AgentCertificates agents = new AgentCertificates();
   private final Map<Holder, Supplier<X509Certificate>> ownCertificates = new ConcurrentHashMap<>();
@@ -75,7 +79,10 @@ public final class ClusterCertificates implements AutoCloseable {
   private volatile Supplier<Optional<String>> apiFiles = Optional::empty;
 
   public ClusterCertificates(
-      Optional<AuthoritySettings> authority, String kafka, ClusterView view, InstantSource clock) {
+      Optional<AuthoritySettings> authority,
+      String kafka,
+      ClusterStateReplica view,
+      InstantSource clock) {
     this.authority = authority;
     this.kafka = kafka;
     this.view = view;
@@ -129,7 +136,8 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Starts to monitor the expiry of the brokers' certificates and of this coordinator's Kafka client certificate. First renews them if this coordinator has the authority's key.
+   * Starts to monitor the expiry of the brokers' certificates and of this coordinator's Kafka
+   * client certificate. First renews them if this coordinator has the authority's key.
    *
    * @throws IOException if the coordinator's certificate has expired, or the authority cannot be
    *     read
@@ -160,7 +168,8 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Renews the certificates in the authority's directory that are due, now and then periodically. This must not wait for Kafka, which cannot start with an expired certificate.
+   * Renews the certificates in the authority's directory that are due, now and then periodically.
+   * This must not wait for Kafka, which cannot start with an expired certificate.
    */
   private void startRenewals() throws IOException {
     if (authority.isPresent()) {
@@ -180,10 +189,13 @@ public final class ClusterCertificates implements AutoCloseable {
     timer.repeat(LONGEST_CHECK.dividedBy(2), LONGEST_CHECK, this::warn);
   }
 
-  /** Records the certificate that an agent reports, for expiry warnings and renewal. Ignores other messages. */
+  /**
+   * Records the certificate that an agent reports, for expiry warnings and renewal. Ignores other
+   * messages.
+   */
   public void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.CertificateHeld held) {
-      AgentName agent = new AgentName(held.region(), held.agentId());
+      QualifiedAgentId agent = new QualifiedAgentId(held.region(), held.agentId());
       try {
         agents.heard(
             new AgentCertificates.PresentedCertificate(
@@ -198,7 +210,10 @@ public final class ClusterCertificates implements AutoCloseable {
     }
   }
 
-  /** Whether the reporting agent's region exists, and the certificate's common name is that region's current Kafka user. */
+  /**
+   * Whether the reporting agent's region exists, and the certificate's common name is that region's
+   * current Kafka user.
+   */
   private boolean isOwn(AgentCertificates.PresentedCertificate held) {
     return view.read(state -> Region.active(state, held.agent().region()))
         .filter(
@@ -249,7 +264,10 @@ public final class ClusterCertificates implements AutoCloseable {
     return watched().stream().map(WatchedCertificate::json).toList();
   }
 
-  /** Returns the certificates in use, the earliest expiry first, each with the kind of process that presents it. */
+  /**
+   * Returns the certificates in use, the earliest expiry first, each with the kind of process that
+   * presents it.
+   */
   public List<WatchedCertificate> watched() {
     List<WatchedCertificate> all = new ArrayList<>();
     ownCertificates.forEach(
@@ -273,7 +291,7 @@ public final class ClusterCertificates implements AutoCloseable {
     return all;
   }
 
-  private static String holder(AgentName agent) {
+  private static String holder(QualifiedAgentId agent) {
     return "agent %s of region %s".formatted(agent.agentId(), agent.region());
   }
 
@@ -284,7 +302,8 @@ public final class ClusterCertificates implements AutoCloseable {
     Duration warning =
         renewer
             .map(own -> own.lifetime().dividedBy(3))
-            // For an externally renewed certificate, warn only in the last quarter of its lifetime, because Certbot renews it when a third is left.
+            // For an externally renewed certificate, warn only in the last quarter of its lifetime,
+            // because Certbot renews it when a third is left.
             .or(
                 () ->
                     Optional.of(

@@ -39,11 +39,11 @@ public sealed interface Command
         Command.AcceptKeyRing,
         CatalogCommand,
         AccountCommand,
-        HealthCommand,
+        SnapshotRepairCommand,
         RegionCommand,
         JoinTokenCommand,
-        StackCommand,
-        NameCommand {
+        RosStackCommand,
+        ImageVersionCommand {
   /**
    * Returns whether the command adds images or snapshots. Such commands are refused when the
    * cluster is low on space.
@@ -52,7 +52,7 @@ public sealed interface Command
     return this instanceof SubmitCopy
         || this instanceof SubmitImport
         || this instanceof CatalogCommand.CreateSnapshot
-        || this instanceof StackCommand.CreateStack;
+        || this instanceof RosStackCommand.CreateStack;
   }
 
   /**

@@ -10,16 +10,16 @@ import io.sealift.coordinator.decision.lifecycle.HoldDecider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
-import io.sealift.coordinator.decision.version.ReleaseDecider;
+import io.sealift.coordinator.decision.version.VersionReleaseDecider;
+import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.rules.CatalogChange;
-import io.sealift.coordinator.rules.CreateImageRules;
-import io.sealift.coordinator.rules.DeletionRules;
-import io.sealift.coordinator.rules.ImageRules;
-import io.sealift.coordinator.rules.KeyRules;
-import io.sealift.coordinator.rules.SnapshotRules;
-import io.sealift.coordinator.rules.TagRules;
+import io.sealift.coordinator.rules.CreateImageValidator;
+import io.sealift.coordinator.rules.DeletionValidator;
+import io.sealift.coordinator.rules.ImageChangeValidator;
+import io.sealift.coordinator.rules.KeyChangeValidator;
+import io.sealift.coordinator.rules.SnapshotRequestValidator;
+import io.sealift.coordinator.rules.TagChangeValidator;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Snapshot;
@@ -43,7 +43,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
     } else if (command instanceof CatalogCommand.CreateImage create) {
       return createImage(account, create.request());
     } else if (command instanceof CatalogCommand.CancelCopy cancel) {
-      Image image = DeletionRules.requireCancellableCopy(state(), account, cancel);
+      Image image = DeletionValidator.requireCancellableCopy(state(), account, cancel);
       lifecycle().cancel(state().target(new TargetId(image.jobId(), image.region())).orElseThrow());
       return image.imageId().value();
     } else if (command instanceof CatalogCommand.DeleteImage delete) {
@@ -64,20 +64,20 @@ record CatalogDecider(DecisionContext context) implements Decider {
 
   private CatalogChange change(AccountId account, CatalogCommand command) {
     if (command instanceof CatalogCommand.ModifySnapshot modify) {
-      return new SnapshotRules(state(), account).modify(modify);
+      return new SnapshotRequestValidator(state(), account).modify(modify);
 
     } else if (command instanceof CatalogCommand.ChangeTags tags) {
-      return new TagRules(state(), account).change(tags);
+      return new TagChangeValidator(state(), account).change(tags);
     } else if (command instanceof CatalogCommand.JoinGroup join) {
-      return new TagRules(state(), account).join(join);
+      return new TagChangeValidator(state(), account).join(join);
     } else if (command instanceof CatalogCommand.PutAlias put) {
-      return new KeyRules(state(), account).put(put);
+      return new KeyChangeValidator(state(), account).put(put);
     } else if (command instanceof CatalogCommand.DeleteAlias delete) {
-      return new KeyRules(state(), account).delete(delete);
+      return new KeyChangeValidator(state(), account).delete(delete);
     } else if (command instanceof CatalogCommand.ProtectKey protect) {
-      return new KeyRules(state(), account).protect(protect);
+      return new KeyChangeValidator(state(), account).protect(protect);
     } else if (command instanceof CatalogCommand.KeepIntervalText keep) {
-      return new KeyRules(state(), account).keepIntervalText(keep);
+      return new KeyChangeValidator(state(), account).keepIntervalText(keep);
     }
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
   }
@@ -93,13 +93,13 @@ record CatalogDecider(DecisionContext context) implements Decider {
 
   private CatalogChange change(AccountId caller, AccountCommand command) {
     if (command instanceof AccountCommand.CreateAccount create) {
-      return new AccountRules(state(), caller).create(create, now());
+      return new AccountCommandValidator(state(), caller).create(create, now());
     } else if (command instanceof AccountCommand.AddAccessKey add) {
-      return new AccountRules(state(), caller).addKey(add);
+      return new AccountCommandValidator(state(), caller).addKey(add);
     } else if (command instanceof AccountCommand.RecordKeyUses uses) {
-      return AccountRules.recordUses(state(), uses);
+      return AccountCommandValidator.recordUses(state(), uses);
     } else if (command instanceof AccountCommand.ChangeAccessKey change) {
-      return new AccountRules(state(), caller).changeKey(change);
+      return new AccountCommandValidator(state(), caller).changeKey(change);
     } else if (command instanceof AccountCommand.AddWebhook add) {
       new AccountResources(state(), caller).requireAdministrator();
       return new CatalogChange(add.webhook().webhookId(), List.of(add.webhook()), List.of());
@@ -111,9 +111,10 @@ record CatalogDecider(DecisionContext context) implements Decider {
       Webhook saved = save.appliedTo(Webhook.require(state(), save.webhook().webhookId()));
       return new CatalogChange(saved.webhookId(), List.of(saved), List.of());
     } else if (command instanceof AccountCommand.CreateGroup create) {
-      return new AccountRules(state(), caller).createGroup(create, now());
+      return new AccountCommandValidator(state(), caller).createGroup(create, now());
     }
-    return new AccountRules(state(), caller).deleteGroup((AccountCommand.DeleteGroup) command);
+    return new AccountCommandValidator(state(), caller)
+        .deleteGroup((AccountCommand.DeleteGroup) command);
   }
 
   private String apply(CatalogChange change) {
@@ -124,10 +125,10 @@ record CatalogDecider(DecisionContext context) implements Decider {
 
   private String createImage(AccountId account, CreateImageRequest request) {
     if (jobs().findByToken(account, request.token(), request).isPresent()) {
-      return CreateImageRules.idOf(account, request.token()).value();
+      return CreateImageValidator.idOf(account, request.token()).value();
     }
     CatalogChange change =
-        CreateImageRules.create(state(), policy().catalog(), account, request, now());
+        CreateImageValidator.create(state(), policy().catalog(), account, request, now());
     String imageId = apply(change);
     if (!change.put().isEmpty()) {
       Image image = state().image(imageId).orElseThrow();
@@ -140,12 +141,14 @@ record CatalogDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Changes an image's attributes, and returns its id. If its name or its image family (an attribute in the ECS API) changes, the image moves to another version. Deprecating the image withdraws its version.
+   * Changes an image's attributes, and returns its id. If its name or its image family (an
+   * attribute in the ECS API) changes, the image moves to another version. Deprecating the image
+   * withdraws its version.
    */
   private String modifyImage(AccountId account, CatalogCommand.ImageChange change) {
     Optional<Image> before = state().image(change.imageId());
     Optional<Build> build = before.flatMap(old -> old.build(state()));
-    String id = apply(ImageRules.modify(state(), account, change));
+    String id = apply(ImageChangeValidator.modify(state(), account, change));
     Image image = state().image(id).orElseThrow();
     if (!image.version().equals(before.orElseThrow().version())) {
       ledger().imageAdded(image);
@@ -154,8 +157,8 @@ record CatalogDecider(DecisionContext context) implements Decider {
     } else if (!image.build(state()).equals(build)) {
       ledger().changedBuild(image);
     }
-    ReleaseDecider releases =
-        new ReleaseDecider(context, new ImageVersions(state(), image.version().nameId()));
+    VersionReleaseDecider releases =
+        new VersionReleaseDecider(context, new ImageVersions(state(), image.version().nameId()));
     Version version = Version.of(state(), image.version());
     if (ImageProfile.of(state(), image.imageId()).status() == ImageProfile.Status.DEPRECATED) {
       releases.withdraw(version, false);
@@ -172,21 +175,24 @@ record CatalogDecider(DecisionContext context) implements Decider {
             .orElseGet(
                 () ->
                     jobs()
-                        .copy(account, new SnapshotRules(state(), account).create(request), request)
+                        .copy(
+                            account,
+                            new SnapshotRequestValidator(state(), account).create(request),
+                            request)
                         .jobId());
     TargetCopy target = state().targets(state().job(jobId).orElseThrow()).get(0);
     return target.snapshots().get(0).value();
   }
 
   private String deleteImage(AccountId account, CatalogCommand.DeleteImage delete) {
-    Image image = DeletionRules.requireDeletableImage(state(), account, delete);
+    Image image = DeletionValidator.requireDeletableImage(state(), account, delete);
     new ImageRemoval(context).delete(image, delete.snapshots());
     return image.imageId().value();
   }
 
   private String deleteSnapshot(AccountId account, CatalogCommand.DeleteSnapshot delete) {
     Snapshot snapshot =
-        DeletionRules.requireDeletableSnapshot(state(), account, delete.snapshotId());
+        DeletionValidator.requireDeletableSnapshot(state(), account, delete.snapshotId());
     Optional<TargetCopy> making = state().work().openTargetOf(snapshot.snapshotId());
     if (making.isPresent()) {
       lifecycle().cancel(making.get());

@@ -4,14 +4,14 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
-import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.command.StackCommand;
+import io.sealift.coordinator.command.RosStackCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.key.KeyCommands;
+import io.sealift.coordinator.decision.key.KeyChangePlanner;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImportDecider;
 import io.sealift.coordinator.decision.lifecycle.JobControl;
@@ -26,12 +26,12 @@ import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.decision.version.VersionDecider;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CopyPlan;
-import io.sealift.coordinator.rules.CopyRules;
-import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.ImageUsabilityRules;
-import io.sealift.coordinator.rules.KeyRules;
-import io.sealift.coordinator.rules.OperationRules;
-import io.sealift.coordinator.rules.QuotaRules;
+import io.sealift.coordinator.rules.CopyRequestValidator;
+import io.sealift.coordinator.rules.ImageUsabilityValidator;
+import io.sealift.coordinator.rules.KeyChangeValidator;
+import io.sealift.coordinator.rules.OperationValidator;
+import io.sealift.coordinator.rules.QuotaValidator;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
@@ -72,7 +72,8 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<ImportAnswer> importAnswer = Optional.empty();
     Changes.Savepoint before = changes().savepoint();
     try {
-      // Refuse the command if its access key was suspended after the API accepted it. Otherwise a stolen key could still confirm the restore, or create a new, working key.
+      // Refuse the command if its access key was suspended after the API accepted it. Otherwise a
+      // stolen key could still confirm the restore, or create a new, working key.
       if (message
           .accessKeyId()
           .map(SuspendedRight.AccessKey::key)
@@ -107,7 +108,7 @@ record CommandDecider(DecisionContext context) implements Decider {
       return control(own(account).requireJob(control.jobId().value()), control);
 
     } else if (command instanceof Command.CancelOperation cancel) {
-      OperationRules.toCancel(state(), account, cancel.operationId())
+      OperationValidator.toCancel(state(), account, cancel.operationId())
           .ifPresent(lifecycle()::cancel);
       return cancel.operationId().value();
     } else if (command instanceof Command.SetQuota quota) {
@@ -140,12 +141,13 @@ record CommandDecider(DecisionContext context) implements Decider {
       return restoredAt;
     } else if (command instanceof Command.AcceptStore accept) {
       return new StoreDecider(context)
-          .replace(account, FieldRules.region("region", accept.region(), state().regions()));
+          .replace(
+              account, RequestFieldValidator.region("region", accept.region(), state().regions()));
     } else if (command instanceof Command.AcceptKeyRing accept) {
       return new KeyRingReplacement(context)
           .accept(
               account,
-              FieldRules.region("region", accept.region(), state().regions()),
+              RequestFieldValidator.region("region", accept.region(), state().regions()),
               accept.effect());
     } else if (command instanceof CatalogCommand wanted) {
       return new CatalogDecider(context).decide(account, wanted);
@@ -156,14 +158,14 @@ record CommandDecider(DecisionContext context) implements Decider {
       return new RegionDecider(context).decide(account, regions);
     } else if (command instanceof JoinTokenCommand tokens) {
       return new RegionDecider(context).decide(account, tokens);
-    } else if (command instanceof HealthCommand.RepairImage repair) {
+    } else if (command instanceof SnapshotRepairCommand.RepairImage repair) {
       return new RepairDecider(context).requested(account, repair);
-    } else if (command instanceof HealthCommand.ReportMismatch report) {
+    } else if (command instanceof SnapshotRepairCommand.ReportMismatch report) {
       return new FaultySourceDecider(context).reported(account, report);
-    } else if (command instanceof NameCommand versions) {
+    } else if (command instanceof ImageVersionCommand versions) {
       return new VersionDecider(context, account).decide(versions);
-    } else if (command instanceof StackCommand stack) {
-      return new StackDecider(context).decide(account, stack);
+    } else if (command instanceof RosStackCommand stack) {
+      return new RosStackDecider(context).decide(account, stack);
     }
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
   }
@@ -179,7 +181,7 @@ record CommandDecider(DecisionContext context) implements Decider {
   }
 
   private String setQuota(AccountId caller, Command.SetQuota wanted) {
-    QuotaRules.requireValid(state(), caller, wanted);
+    QuotaValidator.requireValid(state(), caller, wanted);
     AccountId account = wanted.account();
     RegionId region = wanted.region();
     Optional<Quota> quota = wanted.bytes().map(bytes -> new Quota(account, region, bytes));
@@ -195,14 +197,14 @@ record CommandDecider(DecisionContext context) implements Decider {
    * get the same one.
    */
   private String createKey(AccountId account, Command.CreateKey create) {
-    KeyCommands.PlannedChange wanted = keys().create(account, create);
+    KeyChangePlanner.PlannedChange wanted = keys().create(account, create);
     create
         .name()
         .ifPresent(
             name ->
                 changes()
                     .put(
-                        new KeyRules(state(), account)
+                        new KeyChangeValidator(state(), account)
                             .named(wanted.region(), name, wanted.change().keyId())));
     return operate(account, wanted);
   }
@@ -218,7 +220,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     if (submit.request().dryRun().orElse(false)) {
       throw RefusedException.invalid("dryRun", "available only over HTTP");
     }
-    return new CopyRules(state(), policy().catalog(), policy().maxTargets(), account)
+    return new CopyRequestValidator(state(), policy().catalog(), policy().maxTargets(), account)
         .check(submit.request(), submit.options());
   }
 
@@ -226,8 +228,8 @@ record CommandDecider(DecisionContext context) implements Decider {
     return new AccountResources(state(), account);
   }
 
-  private KeyCommands keys() {
-    return new KeyCommands(state(), ids(), now());
+  private KeyChangePlanner keys() {
+    return new KeyChangePlanner(state(), ids(), now());
   }
 
   private String completeImport(AccountId account, Command.CompleteImport complete) {
@@ -247,7 +249,8 @@ record CommandDecider(DecisionContext context) implements Decider {
     if (!named.equals(target.snapshots())) {
       throw RefusedException.invalid("disks", "must name the import's snapshots in order");
     }
-    // Check that the request lists exactly the uploaded segments. Do so for a repeated request too: another client may have completed the import with more data.
+    // Check that the request lists exactly the uploaded segments. Do so for a repeated request too:
+    // another client may have completed the import with more data.
     for (UploadedDisk disk : complete.disks()) {
       Collection<Integer> sealed =
           state()
@@ -273,14 +276,14 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<Long> rate = job.maxBytesPerSecond();
     if (limit.maxBytesPerSecond().isPresent()) {
       long wanted = limit.maxBytesPerSecond().get();
-      rate = wanted == 0 ? Optional.empty() : FieldRules.rate(limit.maxBytesPerSecond());
+      rate = wanted == 0 ? Optional.empty() : RequestFieldValidator.rate(limit.maxBytesPerSecond());
     }
     if (job.state() != JobState.RUNNING) {
       throw RefusedException.conflict("jobId", "job %s has ended".formatted(job.jobId()));
     }
     changes()
         .put(
-            job.withPriority(FieldRules.priority(limit.priority(), job.priority()))
+            job.withPriority(RequestFieldValidator.priority(limit.priority(), job.priority()))
                 .withMaxBytesPerSecond(rate));
     changes().sendDirectives(job.jobId());
     return job.jobId().value();
@@ -288,15 +291,15 @@ record CommandDecider(DecisionContext context) implements Decider {
 
   private String verify(AccountId account, Command.VerifyImage verify) {
     Image image = own(account).requireImage(Optional.empty(), verify.imageId().value());
-    ImageUsabilityRules.requireReadable(state(), image);
+    ImageUsabilityValidator.requireReadable(state(), image);
     Operation.Kind wanted =
         new Operation.Verification(image.imageId(), image.snapshots(), Optional.empty());
-    return OperationRules.queuedVerification(state(), image)
+    return OperationValidator.queuedVerification(state(), image)
         .map(queued -> queued.operationId().value())
         .orElseGet(() -> operate(account, image.region(), wanted));
   }
 
-  private String operate(AccountId account, KeyCommands.PlannedChange wanted) {
+  private String operate(AccountId account, KeyChangePlanner.PlannedChange wanted) {
     return operate(account, wanted.region(), wanted.change());
   }
 

@@ -3,7 +3,7 @@ package io.sealift.coordinator.decision;
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
-import io.sealift.coordinator.decision.batch.DueRegionQueue;
+import io.sealift.coordinator.decision.batch.RegionWorkQueue;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import java.util.HashMap;
@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * Sends new directives when the number of agents in a region changes, because a rate limit is
- * divided evenly between them. One pass over a region's jobs may take several iterations of the engine's loop. Confined to
- * the engine's thread.
+ * divided evenly between them. One pass over a region's jobs may take several iterations of the
+ * engine's loop. Confined to the engine's thread.
  */
 final class RateLimitRebalancer {
   static final int AT_ONCE = 100;
@@ -32,17 +32,20 @@ final class RateLimitRebalancer {
 
   private final Map<RegionId, Pass> passes = new HashMap<>();
   private final AgentRoster roster;
-  private final DueRegionQueue visits;
+  private final RegionWorkQueue visits;
 
   /** How many more jobs may get new directives in this iteration of the engine's loop. */
   private int room;
 
-  RateLimitRebalancer(AgentRoster roster, DueRegionQueue visits) {
+  RateLimitRebalancer(AgentRoster roster, RegionWorkQueue visits) {
     this.roster = roster;
     this.visits = visits;
   }
 
-  /** Returns the decisions that redistribute the rate limits in these regions. Each region has a separate decision, so that a failure does not delay other regions. */
+  /**
+   * Returns the decisions that redistribute the rate limits in these regions. Each region has a
+   * separate decision, so that a failure does not delay other regions.
+   */
   List<Decision> decisions(Changes changes, List<RegionId> regions) {
     room = AT_ONCE;
     return regions.stream()
@@ -53,7 +56,8 @@ final class RateLimitRebalancer {
   }
 
   /**
-   * Sends updated rate limits for the region's next rate-limited jobs, and queues the region again if more jobs remain.
+   * Sends updated rate limits for the region's next rate-limited jobs, and queues the region again
+   * if more jobs remain.
    */
   private void visit(Changes changes, RegionId region) {
     if (room > 0 && isBehind(changes, region)) {
@@ -70,10 +74,14 @@ final class RateLimitRebalancer {
         || pass.moves() != roster.membershipChanges(region, changes.time());
   }
 
-  /** Sends updated directives for up to {@code most} of the region's rate-limited jobs, continuing after the last job handled. Returns the number of jobs. */
+  /**
+   * Sends updated directives for up to {@code most} of the region's rate-limited jobs, continuing
+   * after the last job handled. Returns the number of jobs.
+   */
   private int direct(Changes changes, RegionId region, int most) {
     Pass pass = passes.getOrDefault(region, NONE);
-    // Finish the current pass over the jobs even if agents have joined or left since it began. Restarting at every change could starve the last jobs.
+    // Finish the current pass over the jobs even if agents have joined or left since it began.
+    // Restarting at every change could starve the last jobs.
     long moves =
         pass.last().isPresent() ? pass.moves() : roster.membershipChanges(region, changes.time());
     NavigableSet<CopyJobId> all = changes.state().segmentQueue().limitedJobs(region);
@@ -84,7 +92,10 @@ final class RateLimitRebalancer {
     return next.size();
   }
 
-  /** Restarts the rebalancing in every region. Called after a batch was rolled back, because its directives were never sent. */
+  /**
+   * Restarts the rebalancing in every region. Called after a batch was rolled back, because its
+   * directives were never sent.
+   */
   void forget() {
     passes.keySet().forEach(visits::add);
     passes.clear();

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * the engine's thread.
  */
 final class RegionAbsenceDetector {
-  /** How long a new owner of the engine waits for registrations before it treats regions that it has never heard from as absent. */
+  /**
+   * How long a new owner of the engine waits for registrations before it treats regions that it has
+   * never heard from as absent.
+   */
   private static final Duration WARM_UP = Duration.ofMinutes(3);
 
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
@@ -57,7 +60,8 @@ final class RegionAbsenceDetector {
             new RegionAbsence(
                 region, last.orElse(time), contact, 0, Optional.ofNullable(programs.get(region))));
       } else {
-        // Stop watching the region only now, one check after its absence was recorded, because the batch with that record could have been rolled back.
+        // Stop watching the region only now, one check after its absence was recorded, because the
+        // batch with that record could have been rolled back.
         watched.remove(region);
         lastHeard.remove(region);
         programs.remove(region);

@@ -6,7 +6,8 @@ import io.sealift.protocol.api.Refusal;
 /** The result of a request from Kafka. */
 public sealed interface RequestVerdict {
   /**
-   * The request was accepted. For a copy request, {@code job} is the new job, or the existing job with the same request token. For a cancel request, it is the cancelled job.
+   * The request was accepted. For a copy request, {@code job} is the new job, or the existing job
+   * with the same request token. For a cancel request, it is the cancelled job.
    */
   record Accepted(CopyJob job) implements RequestVerdict {}
 

@@ -6,7 +6,7 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionAbsence;
-import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.FailureCode;
@@ -15,7 +15,10 @@ import io.sealift.runtime.schedule.Backoff;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Schedules the retry of a task after a failed attempt, with backoff. The task is parked until then. */
+/**
+ * Schedules the retry of a task after a failed attempt, with backoff. The task is parked until
+ * then.
+ */
 record TaskRetries(DecisionContext context) implements Decider {
   private static final int SILENT_TRIES = 3;
 
@@ -24,7 +27,9 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Schedules the retry of a task that an agent could not start, for example because the agent registered after the task was published. The next try usually succeeds, so users see the reason only after several failures.
+   * Schedules the retry of a task that an agent could not start, for example because the agent
+   * registered after the task was published. The next try usually succeeds, so users see the reason
+   * only after several failures.
    */
   void handedBack(CopyTask task, FailureCode code, String reason) {
     Instant next = engineTime().plus(Backoff.TASK.after(task.dispatch()));
@@ -38,8 +43,9 @@ record TaskRetries(DecisionContext context) implements Decider {
 
   /**
    * Postpones a task that needs a newer release of Sealift, without counting a failure.
- *
- * @return false if the task may not wait indefinitely: a key change that must not take effect late, or a copy, which a hostile source could otherwise block forever
+   *
+   * @return false if the task may not wait indefinitely: a key change that must not take effect
+   *     late, or a copy, which a hostile source could otherwise block forever
    */
   boolean holdsForUpgrade(CopyTask task, String reason) {
     Instant since = task.outage().map(CopyTask.Outage::since).orElse(engineTime());
@@ -61,7 +67,10 @@ record TaskRetries(DecisionContext context) implements Decider {
     return true;
   }
 
-  /** Retries at once the tasks that wait for a software upgrade and involve this region, because its new agent may have been upgraded. */
+  /**
+   * Retries at once the tasks that wait for a software upgrade and involve this region, because its
+   * new agent may have been upgraded.
+   */
   void agentJoined(RegionId region) {
     for (CopyTask task : state().tasks().due(engineTime().plus(Backoff.UPGRADE.longest()))) {
       if (task.outage().filter(by -> by.code() == FailureCode.NEEDS_UPGRADE).isPresent()
@@ -86,7 +95,10 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Schedules a retry of an operation that failed because a service is unavailable, and returns whether it did so. Key changes do not wait, because they must not take effect long after their request. The exception is {@code STORE_UNAVAILABLE}: the site has made the key unusable in memory but cannot save that yet, so the task waits without a limit.
+   * Schedules a retry of an operation that failed because a service is unavailable, and returns
+   * whether it did so. Key changes do not wait, because they must not take effect long after their
+   * request. The exception is {@code STORE_UNAVAILABLE}: the site has made the key unusable in
+   * memory but cannot save that yet, so the task waits without a limit.
    */
   boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
 
@@ -112,13 +124,15 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Schedules a retry of the task with backoff during an outage. Returns false instead if the outage has lasted
-   * too long.
+   * Schedules a retry of the task with backoff during an outage. Returns false instead if the
+   * outage has lasted too long.
    */
   private boolean holds(CopyTask task, FailureCode code, String reason) {
-    // Time in which the bandwidth calendar forbids transfers does not count as an outage, because the link may be down
+    // Time in which the bandwidth calendar forbids transfers does not count as an outage, because
+    // the link may be down
     // on purpose.
-    boolean isOff = RegionRate.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
+    boolean isOff =
+        RegionRateLimit.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
     Instant since =
         isOff ? engineTime() : task.outage().map(CopyTask.Outage::since).orElse(engineTime());
     if (since.plus(EnginePolicy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {

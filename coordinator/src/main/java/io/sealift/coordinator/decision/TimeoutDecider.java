@@ -9,7 +9,7 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides the changes that depend only on time: publishes tasks again when their backoff has ended or their agent has stopped reporting, and
- * removes or archives old records.
+ * Decides the changes that depend only on time: publishes tasks again when their backoff has ended
+ * or their agent has stopped reporting, and removes or archives old records.
  */
 record TimeoutDecider(DecisionContext context) implements Decider {
   /**
@@ -51,7 +51,10 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns decisions for the region's published tasks that have stopped reporting or were never started. A missing report counts as a failure only while the engine is in contact with the region's agents. After a gap in contact, such as a Kafka outage or a failover, the task is published again without counting a failure.
+   * Returns decisions for the region's published tasks that have stopped reporting or were never
+   * started. A missing report counts as a failure only while the engine is in contact with the
+   * region's agents. After a gap in contact, such as a Kafka outage or a failover, the task is
+   * published again without counting a failure.
    *
    * @param listening since when the region's agents have been heard without a break
    */
@@ -84,11 +87,12 @@ record TimeoutDecider(DecisionContext context) implements Decider {
             work.accept(task);
           }
         },
-        reason -> new ReportDecider(context).attemptFailed(task, FailureCode.INTERNAL, reason));
+        reason ->
+            new AgentReportDecider(context).attemptFailed(task, FailureCode.INTERNAL, reason));
   }
 
   private void fallenSilent(CopyTask task) {
-    new ReportDecider(context)
+    new AgentReportDecider(context)
         .attemptFailed(
             task,
             FailureCode.NO_AGENT,
@@ -115,7 +119,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
    * off, or the region's rate has fallen so far that the task's ticket has expired.
    */
   private boolean exceedsRate(CopyTask task) {
-    RegionRate rate = RegionRate.of(state(), task.region());
+    RegionRateLimit rate = RegionRateLimit.of(state(), task.region());
     boolean wasTooSlow =
         task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
     return task.work() instanceof CopyTask.Segment
@@ -141,15 +145,17 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns a bounded list of cleanup decisions, which remove expired records, end abandoned imports, and archive old jobs and operations.
- *
- * @param isSkipped tests a record's journal key; matching records are omitted
+   * Returns a bounded list of cleanup decisions, which remove expired records, end abandoned
+   * imports, and archive old jobs and operations.
+   *
+   * @param isSkipped tests a record's journal key; matching records are omitted
    */
   List<Decision> expiries(Predicate<String> isSkipped) {
-    List<Decision> expiries = new ArrayList<>(new StackDecider(context).expiries(isSkipped));
+    List<Decision> expiries = new ArrayList<>(new RosStackDecider(context).expiries(isSkipped));
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
-    // The end times of jobs and operations are wall-clock times, so compare them with the wall clock, not with EngineTime.
+    // The end times of jobs and operations are wall-clock times, so compare them with the wall
+    // clock, not with EngineTime.
     Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
     state()
         .expiry()
@@ -168,7 +174,8 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
         job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
-    // Archive only if the request is old too: the job's end time may come from a clock that was behind.
+    // Archive only if the request is old too: the job's end time may come from a clock that was
+    // behind.
     if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
       changes().archive(ArchivedWork.of(state(), job));
       request.ifPresent(accepted -> changes().remove(accepted.key()));
@@ -182,7 +189,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   /** Whether more records may have expired than one call of {@link #expiries} can clean up. */
   boolean isBehind(Predicate<String> isSkipped) {
     return expired().size() == EnginePolicy.EXPIRED_AT_ONCE
-        || new StackDecider(context).expiries(isSkipped).size() == EnginePolicy.STACKS_AT_ONCE;
+        || new RosStackDecider(context).expiries(isSkipped).size() == EnginePolicy.STACKS_AT_ONCE;
   }
 
   private List<String> expired() {

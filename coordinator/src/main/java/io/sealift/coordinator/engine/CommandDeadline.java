@@ -27,7 +27,10 @@ final class CommandDeadline {
 
   private volatile @Nullable BrokerTime told;
 
-  /** Updates the estimate of the broker's clock from the timestamp of a record that was just written. */
+  /**
+   * Updates the estimate of the broker's clock from the timestamp of a record that was just
+   * written.
+   */
   void updateBrokerTime(RecordMetadata at) {
     told = new BrokerTime(at.timestamp(), System.nanoTime());
   }

@@ -13,9 +13,10 @@ public interface CommandSender {
    * Sends the command without blocking.
    *
    * @param trace the trace of the user's request
-   * @return the engine's decision, once this coordinator's {@code ClusterView} contains it. Fails
-   *     with {@code EngineUnavailableException} if no decision arrives within the time limit. The
-   *     engine does not decide it afterwards, but Kafka may still complete a commit that has begun.
+   * @return the engine's decision, once this coordinator's {@code ClusterStateReplica} contains it.
+   *     Fails with {@code EngineUnavailableException} if no decision arrives within the time limit.
+   *     The engine does not decide it afterwards, but Kafka may still complete a commit that has
+   *     begun.
    */
   CompletableFuture<CommandOutcome> send(
       AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId);

@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.RequestVerdict;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
@@ -16,7 +16,7 @@ import io.sealift.protocol.message.CancelRequest;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.RequestOutline;
+import io.sealift.protocol.message.PartiallyParsedRequest;
 import io.sealift.security.signature.RecordSignature;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
 final class CopyRequestReader {
 
   private final JsonMessageCodec<CopyRequest> codec = JsonMessageCodec.of(CopyRequest.class);
-  private final JobDecider decider;
+  private final EngineDecider decider;
   private final RequestAuthenticator authenticator;
   private final CoordinatorAudit audits;
   private final List<Runnable> audited = new ArrayList<>();
 
   CopyRequestReader(
-      JobDecider decider, RequestAuthenticator authenticator, CoordinatorAudit audits) {
+      EngineDecider decider, RequestAuthenticator authenticator, CoordinatorAudit audits) {
     this.decider = decider;
     this.authenticator = authenticator;
     this.audits = audits;
@@ -69,7 +69,7 @@ final class CopyRequestReader {
       account = Optional.of(signer);
       audit.setCaller(signer.value(), role(changes.state(), signer));
       requireSize(value);
-      Optional<CancelRequest> cancel = RequestOutline.cancelIn(value);
+      Optional<CancelRequest> cancel = PartiallyParsedRequest.cancelIn(value);
       if (cancel.isPresent()) {
         audit.addValue("cancel", cancel.get().cancel());
         record(audit, decider.cancel(changes, signer, cancel.get(), sent(record), now));
@@ -109,10 +109,11 @@ final class CopyRequestReader {
       Optional<AccountId> account,
       Refusal refusal,
       Instant now) {
-    // The refusal event includes the request token only for a signed request. Otherwise a forged request could make another
+    // The refusal event includes the request token only for a signed request. Otherwise a forged
+    // request could make another
     // sender's token look refused.
     Optional<RequestToken> token =
-        account.flatMap(signer -> RequestOutline.of(record.value()).token());
+        account.flatMap(signer -> PartiallyParsedRequest.of(record.value()).token());
     decider.refuse(changes, new RefusedRequest(sent(record), account, token, refusal), now);
   }
 
@@ -166,10 +167,10 @@ final class CopyRequestReader {
   }
 
   private static void requireSize(byte[] value) throws MessageFormatException {
-    if (value.length > RequestOutline.MAX_BYTES) {
+    if (value.length > PartiallyParsedRequest.MAX_BYTES) {
       throw new MessageFormatException(
           "request has %d bytes, the limit is %d"
-              .formatted(value.length, RequestOutline.MAX_BYTES));
+              .formatted(value.length, PartiallyParsedRequest.MAX_BYTES));
     }
   }
 

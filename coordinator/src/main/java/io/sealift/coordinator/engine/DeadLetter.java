@@ -53,7 +53,10 @@ final class DeadLetter {
     return letter;
   }
 
-  /** Copies the original headers that fit into the dead letter. A header that is too large is dropped instead of truncated, because a partial signature is useless. */
+  /**
+   * Copies the original headers that fit into the dead letter. A header that is too large is
+   * dropped instead of truncated, because a partial signature is useless.
+   */
   private static void keep(
       Iterable<Header> headers, Map<String, Object> ours, ProducerRecord<String, byte[]> letter) {
     int room = MAX_HEADERS_BYTES;

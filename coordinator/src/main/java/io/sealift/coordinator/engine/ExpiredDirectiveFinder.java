@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.net.kafka.AgeAwareHandler;
+import io.sealift.net.kafka.AgeAwareRecordHandler;
 import io.sealift.protocol.message.DirectiveMessage.RightWithdrawn;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import java.time.Duration;
@@ -18,8 +18,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * <p>The age of a key is counted in announcements of this coordinator, not in minutes, because no
  * coordinator can announce its key during a Kafka outage. Thread-safe.
  */
-final class ExpiredDirectiveFinder extends AgeAwareHandler {
-  /** How long the directive about a revoked right is kept. It exceeds the validity of any ticket that could still use the right. */
+final class ExpiredDirectiveFinder extends AgeAwareRecordHandler {
+  /**
+   * How long the directive about a revoked right is kept. It exceeds the validity of any ticket
+   * that could still use the right.
+   */
   private static final Duration TICKETS_EXPIRED_AFTER = Duration.ofHours(1);
 
   private final String ownKey;

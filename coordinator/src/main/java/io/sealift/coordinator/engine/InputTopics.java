@@ -53,9 +53,11 @@ final class InputTopics {
     properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, member(member.coordinatorId()));
     int sessionMillis = (int) member.sessionTimeout().toMillis();
     properties.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMillis);
-    // Send frequent heartbeats for a fast failover: a standby learns from a heartbeat response that the engine's owner is gone.
+    // Send frequent heartbeats for a fast failover: a standby learns from a heartbeat response that
+    // the engine's owner is gone.
     properties.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, sessionMillis / 12);
-    // Keep fetches small, so that a region's backlog cannot delay commands for long: the consumer returns all fetched records of one topic before those of the next.
+    // Keep fetches small, so that a region's backlog cannot delay commands for long: the consumer
+    // returns all fetched records of one topic before those of the next.
     properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 64 << 10);
     properties.putAll(RecordKey.CONSUMER_PROPERTIES);
     return properties;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.audit.CoordinatorAudit;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.Generation;
 import io.sealift.net.kafka.ConsumerClockGuard;
@@ -55,7 +55,7 @@ public final class JobEngine implements AutoCloseable {
 
   private final KafkaSettings settings;
   private final Member member;
-  private final Supplier<JobDecider> deciders;
+  private final Supplier<EngineDecider> deciders;
   private final List<Region> knownRegions;
   private final RequestAuthenticator authenticator;
   private final OutboxMessageFactory effects;
@@ -77,7 +77,7 @@ public final class JobEngine implements AutoCloseable {
   private JobEngine(
       KafkaSettings settings,
       Member member,
-      Supplier<JobDecider> deciders,
+      Supplier<EngineDecider> deciders,
       RequestAuthenticator authenticator,
       OutboxMessageFactory effects,
       EngineEnvironment environment) {
@@ -124,7 +124,7 @@ public final class JobEngine implements AutoCloseable {
   public static JobEngine start(
       KafkaSettings settings,
       Member member,
-      Supplier<JobDecider> deciders,
+      Supplier<EngineDecider> deciders,
       RequestAuthenticator authenticator,
       OutboxMessageFactory effects,
       EngineEnvironment environment) {
@@ -187,7 +187,7 @@ public final class JobEngine implements AutoCloseable {
         fail(e.getMessage());
       } catch (WakeupException e) {
         LOGGER.atDebug().log("engine woken to stop or restart");
-      } catch (RuntimeException | JournalLostException e) {
+      } catch (RuntimeException | JournalAccessLostException e) {
         lost(e);
         pause();
       } finally {
@@ -199,7 +199,7 @@ public final class JobEngine implements AutoCloseable {
 
   private void lost(Exception problem) {
     String reason = describe(problem);
-    if (problem instanceof KafkaException || problem instanceof JournalLostException) {
+    if (problem instanceof KafkaException || problem instanceof JournalAccessLostException) {
       LOGGER.atWarn().addKeyValue("reason", reason).log("engine lost, back on standby");
     } else {
       LOGGER
@@ -254,7 +254,7 @@ public final class JobEngine implements AutoCloseable {
   private final class ConsumerSession implements ConsumerRebalanceListener {
     private final KafkaConsumer<String, byte[]> consumer;
     private final ConsumerClockGuard waits;
-    private @Nullable EngineOwnership ownership;
+    private @Nullable EngineOwnerSession ownership;
     private boolean assigned;
     private long regionChanges = -1;
     // Whether a backlog of old records may be waiting, as after a pause of this process.
@@ -267,7 +267,7 @@ public final class JobEngine implements AutoCloseable {
       this.waits = waits;
     }
 
-    void run() throws JournalLostException {
+    void run() throws JournalAccessLostException {
       try {
         while (!isClosing() && followsRegions()) {
           turnedAtNanos = System.nanoTime();
@@ -275,7 +275,7 @@ public final class JobEngine implements AutoCloseable {
           behind |= System.nanoTime() - polledAtNanos > PAUSE_NANOS;
           ConsumerRecords<String, byte[]> records = waits.poll(() -> fetches.poll(consumer, POLL));
           polledAtNanos = System.nanoTime();
-          @Nullable EngineOwnership held = ownership;
+          @Nullable EngineOwnerSession held = ownership;
           if (assigned && held == null) {
             claim();
           } else if (held != null) {
@@ -300,14 +300,14 @@ public final class JobEngine implements AutoCloseable {
       }
     }
 
-    private void claim() throws JournalLostException {
-      JobDecider decider = deciders.get();
+    private void claim() throws JournalAccessLostException {
+      EngineDecider decider = deciders.get();
       KafkaJobJournal journal = new KafkaJobJournal(settings, followed, mark, clock);
-      EngineOwnership held =
-          new EngineOwnership(
+      EngineOwnerSession held =
+          new EngineOwnerSession(
               journal,
               decider,
-              new EngineInputs(decider, authenticator, audits, journal::time, metrics),
+              new InputRecordProcessor(decider, authenticator, audits, journal::time, metrics),
               effects,
               metrics,
               clock);
@@ -344,7 +344,7 @@ public final class JobEngine implements AutoCloseable {
       return true;
     }
 
-    private void beginAnew() throws JournalLostException {
+    private void beginAnew() throws JournalAccessLostException {
       for (@Nullable String topic = recreated.poll(); topic != null; topic = recreated.poll()) {
         TopicPartition input = new TopicPartition(topic, 0);
         if (consumer.assignment().contains(input)) {

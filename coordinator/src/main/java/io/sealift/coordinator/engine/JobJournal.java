@@ -18,10 +18,11 @@ public interface JobJournal extends AutoCloseable {
    * generation.
    *
    * @return the state at the time of the claim
-   * @throws JournalLostException if another owner claims the journal at the same time, or Kafka
-   *     fails; an {@link UnusableJournalException} if records are lost or need a newer release
+   * @throws JournalAccessLostException if another owner claims the journal at the same time, or
+   *     Kafka fails; an {@link UnusableJournalException} if records are lost or need a newer
+   *     release
    */
-  ClaimResult claim(String coordinatorId) throws JournalLostException;
+  ClaimResult claim(String coordinatorId) throws JournalAccessLostException;
 
   /**
    * Appends records and messages as a whole or not at all. Returns when they are durable. The tasks
@@ -30,11 +31,11 @@ public interface JobJournal extends AutoCloseable {
    * @param records by key; an empty value is a tombstone
    * @throws AppendRefusedException if the batch itself is the problem. Nothing was appended, and
    *     the owner may continue.
-   * @throws JournalLostException if this coordinator is no longer the owner, or the outcome is
-   *     unknown. The owner must undo the changes in the state.
+   * @throws JournalAccessLostException if this coordinator is no longer the owner, or the outcome
+   *     is unknown. The owner must undo the changes in the state.
    */
   void append(Map<String, Optional<Entity>> records, Outbox outbox)
-      throws AppendRefusedException, JournalLostException;
+      throws AppendRefusedException, JournalAccessLostException;
 
   @Override
   void close();
@@ -44,7 +45,8 @@ public interface JobJournal extends AutoCloseable {
    *
    * @param state contains all records of the journal. The owner changes it with each decision.
    * @param lock must be held while the state is read or has changes that the journal has not stored
-   * @param marked the newest journal position that this coordinator has seen, including before a restart
+   * @param marked the newest journal position that this coordinator has seen, including before a
+   *     restart
    */
   record ClaimResult(
       Generation generation, ClusterState state, Lock lock, JournalPosition marked) {}

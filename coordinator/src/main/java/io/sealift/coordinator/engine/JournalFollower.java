@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
@@ -33,9 +33,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the journal once, for the {@link ClusterView} that this coordinator shows and for the state
- * on which its engine decides. Both contain the same entities. So this coordinator can take over
- * the engine at any time, without reading the journal again.
+ * Reads the journal once, for the {@link ClusterStateReplica} that this coordinator shows and for
+ * the state on which its engine decides. Both contain the same entities. So this coordinator can
+ * take over the engine at any time, without reading the journal again.
  *
  * <p>The reader's thread updates both. The engine's thread holds the {@link #lock} while it changes
  * the state, until the journal has stored the changes or the engine has undone them.
@@ -46,7 +46,7 @@ public final class JournalFollower implements RecordHandler {
   // Size limit of the cache that saves decoding the records which this coordinator wrote itself.
   private static final int MOST_KEPT = 100_000;
 
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final Consumer<Entity> seen;
 
   // The lock is fair, because a busy engine would otherwise starve the other threads.
@@ -73,7 +73,7 @@ public final class JournalFollower implements RecordHandler {
   /** The records of a newer release that cannot be decoded even in part: key and reason. */
   private final Map<String, String> hidden = new HashMap<>();
 
-  /** The records of a partly read transaction, held back from the {@link ClusterView}. */
+  /** The records of a partly read transaction, held back from the {@link ClusterStateReplica}. */
   private final List<Change> unfinished = new ArrayList<>();
 
   /** The offset after the last record that was read. */
@@ -94,7 +94,7 @@ public final class JournalFollower implements RecordHandler {
    *
    * @param seen called with each entity after the view contains it; must return quickly
    */
-  public JournalFollower(ClusterView view, Consumer<Entity> seen) {
+  public JournalFollower(ClusterStateReplica view, Consumer<Entity> seen) {
     this.view = view;
     this.seen = seen;
   }
@@ -137,14 +137,16 @@ public final class JournalFollower implements RecordHandler {
 
   @Override
   public void recordsLost(String topic) {
-    // Fail instead of reading the journal again, which would silently yield a state without the lost records.
+    // Fail instead of reading the journal again, which would silently yield a state without the
+    // lost records.
     throw new IllegalStateException(
         "%s has lost records. Stop all coordinators, and run sealift restore FILE"
             .formatted(topic));
   }
 
   /**
-   * Prepares for reading the journal again from its start. The current entities are kept, so that users do not see older values during the replay.
+   * Prepares for reading the journal again from its start. The current entities are kept, so that
+   * users do not see older values during the replay.
    */
   @Override
   public void readingAgain() {
@@ -217,7 +219,9 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Applies the buffered transaction to the {@link ClusterView} atomically, so that no request sees an image without its job. Called at each offset gap, which is a Kafka commit marker.
+   * Applies the buffered transaction to the {@link ClusterStateReplica} atomically, so that no
+   * request sees an image without its job. Called at each offset gap, which is a Kafka commit
+   * marker.
    */
   private void show() {
     view.visit(
@@ -238,7 +242,8 @@ public final class JournalFollower implements RecordHandler {
   }
 
   private void apply(ConsumerRecord<String, byte[]> record) {
-    // Take the lock before decoding: if the local engine is still appending this record, its entity is cached afterwards and needs no decoding.
+    // Take the lock before decoding: if the local engine is still appending this record, its entity
+    // is cached afterwards and needs no decoding.
     boolean isNew = record.offset() >= end;
     if (isNew) {
       lock.lock();

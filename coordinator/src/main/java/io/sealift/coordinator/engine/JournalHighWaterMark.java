@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * restored from an old backup. A coordinator that continued from there would forget jobs, and would
  * delete the data of images that it does not know.
  *
- * <p>The file's second line holds the newest {@link JournalPosition}, to detect a journal that has lost only its last records. Such a journal is treated like a restored backup. Thread-safe.
+ * <p>The file's second line holds the newest {@link JournalPosition}, to detect a journal that has
+ * lost only its last records. Such a journal is treated like a restored backup. Thread-safe.
  */
 public final class JournalHighWaterMark {
   private static final Logger LOGGER = LoggerFactory.getLogger(JournalHighWaterMark.class);
@@ -66,8 +67,8 @@ public final class JournalHighWaterMark {
   }
 
   /**
-   * Saves the journal's current end as the newest position seen. If the journal's history lacks the stored
-   * position, that position stays, because it proves that records were lost.
+   * Saves the journal's current end as the newest position seen. If the journal's history lacks the
+   * stored position, that position stays, because it proves that records were lost.
    */
   public synchronized void recordPosition(JournalHistory history) {
     if (!history.lacks(position) && !history.end().equals(position)) {
@@ -96,7 +97,8 @@ public final class JournalHighWaterMark {
   }
 
   /**
-   * Returns an error message with advice if the journal ends at an older generation ({@code found}) than this coordinator has seen, and so has lost records.
+   * Returns an error message with advice if the journal ends at an older generation ({@code found})
+   * than this coordinator has seen, and so has lost records.
    */
   public synchronized Optional<String> problem(Generation found) {
     return found.compareTo(newest) >= 0

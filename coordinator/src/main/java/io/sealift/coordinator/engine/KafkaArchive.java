@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.query.Archive;
+import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
@@ -38,13 +38,16 @@ import org.slf4j.LoggerFactory;
  * Reads the archive. It remembers only the offset of each record, in about 150 bytes, and reads a
  * record when a user asks for it.
  */
-public final class KafkaArchive implements Archive, AutoCloseable {
+public final class KafkaArchive implements JobArchive, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaArchive.class);
   private static final TopicPartition PARTITION = new TopicPartition(Topics.ARCHIVE, 0);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MOST_JOBS = 100;
 
-  /** The size of one Kafka fetch, enough for about 30 archived jobs. The jobs of one request are often adjacent in the topic. */
+  /**
+   * The size of one Kafka fetch, enough for about 30 archived jobs. The jobs of one request are
+   * often adjacent in the topic.
+   */
   private static final int FETCH_BYTES = 64 << 10;
 
   /**

@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.ClockSafeClient;
+import io.sealift.net.kafka.ClockStepSafeClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
@@ -42,13 +42,14 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   // The maximum time that a command waits for Kafka's client.
   private static final Duration HANDOVER = Duration.ofSeconds(2);
 
-  // The time in which the engine must decide a command. It is shorter than TIMEOUT, to leave time for the commit and for the result to reach this coordinator.
+  // The time in which the engine must decide a command. It is shorter than TIMEOUT, to leave time
+  // for the commit and for the result to reach this coordinator.
   private static final Duration DEADLINE = TIMEOUT.minusSeconds(1);
 
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
   private final Map<String, CompletableFuture<CommandOutcome>> waiting = new ConcurrentHashMap<>();
   private final CommandDeadline deadline = new CommandDeadline();
-  private final ClockSafeClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final ClockStepSafeClient<KafkaProducer<String, byte @Nullable []>> producer;
   // The producer blocks while it has no metadata, so it must not run on an event loop.
   private final ExecutorService sending =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "command-sender"));
@@ -60,7 +61,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, HANDOVER.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
-    this.producer = ClockSafeClient.producer(properties);
+    this.producer = ClockStepSafeClient.producer(properties);
     this.ids = ids;
   }
 
@@ -106,7 +107,8 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                     if (problem == null) {
                       deadline.updateBrokerTime(metadata);
                     } else if (!(problem instanceof RetriableException)) {
-                      // Fail at once only for a permanent error. After a retriable error, Kafka may have stored the command, so wait for the result or the timeout.
+                      // Fail at once only for a permanent error. After a retriable error, Kafka may
+                      // have stored the command, so wait for the result or the timeout.
                       outcome.completeExceptionally(problem);
                     }
                   });
@@ -141,7 +143,8 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   }
 
   /**
-   * Completes a waiting command's future if this entity is its {@link CommandOutcome}. Called for each entity read from the journal.
+   * Completes a waiting command's future if this entity is its {@link CommandOutcome}. Called for
+   * each entity read from the journal.
    */
   public void seen(Entity entity) {
     if (entity instanceof CommandOutcome decided) {

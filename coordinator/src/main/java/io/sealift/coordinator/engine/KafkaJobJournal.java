@@ -45,13 +45,16 @@ public final class KafkaJobJournal implements JobJournal {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJobJournal.class);
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
-  // The key of the no-op record that a new owner of the engine writes first. Readers ignore it, because no entity or job has this key.
+  // The key of the no-op record that a new owner of the engine writes first. Readers ignore it,
+  // because no entity or job has this key.
   private static final String FENCE = "engine/fence";
 
   // How long close() waits for unsent tasks. The next owner of the engine publishes the rest.
   private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-  // The consumer group for committing input offsets. It has no member id, because Kafka would refuse a member's offsets during a rebalance. The transactional id alone decides which owner may write.
+  // The consumer group for committing input offsets. It has no member id, because Kafka would
+  // refuse a member's offsets during a rebalance. The transactional id alone decides which owner
+  // may write.
   @SuppressWarnings("removal") // This type becomes an interface in Kafka 5.0.
   private static final ConsumerGroupMetadata INPUTS =
       new ConsumerGroupMetadata(Topics.ENGINE_GROUP);
@@ -87,19 +90,19 @@ public final class KafkaJobJournal implements JobJournal {
   }
 
   @Override
-  public ClaimResult claim(String coordinatorId) throws JournalLostException {
+  public ClaimResult claim(String coordinatorId) throws JournalAccessLostException {
     try {
       producer.initTransactions();
       requireStart();
       fence();
       return claimed(coordinatorId);
     } catch (KafkaException | AppendRefusedException e) {
-      throw new JournalLostException("cannot claim the engine", e);
+      throw new JournalAccessLostException("cannot claim the engine", e);
     }
   }
 
   private ClaimResult claimed(String coordinatorId)
-      throws AppendRefusedException, JournalLostException {
+      throws AppendRefusedException, JournalAccessLostException {
     journal.lock().lock();
     try {
       journal.await(lastAppended);
@@ -113,7 +116,8 @@ public final class KafkaJobJournal implements JobJournal {
       LinkedHashMap<String, Optional<Entity>> records = new LinkedHashMap<>();
       EngineClaim claim = new EngineClaim(generation, coordinatorId, clock.instant());
       records.put(claim.key(), Optional.of(claim));
-      // Rewrite each entity that a fenced owner has overwritten. Otherwise compaction would keep only that owner's invalid record.
+      // Rewrite each entity that a fenced owner has overwritten. Otherwise compaction would keep
+      // only that owner's invalid record.
       journal.ignored().forEach(key -> records.put(key, state.find(key)));
       append(records, Outbox.EMPTY);
       state.apply(claim.key(), claim);
@@ -174,7 +178,7 @@ public final class KafkaJobJournal implements JobJournal {
 
   @Override
   public void append(Map<String, Optional<Entity>> records, Outbox outbox)
-      throws AppendRefusedException, JournalLostException {
+      throws AppendRefusedException, JournalAccessLostException {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(journaled(records));
     messages.addAll(outbox.messages());
     // Checks the deadline before the transaction begins, because an abort is unsafe: a stalled
@@ -182,7 +186,8 @@ public final class KafkaJobJournal implements JobJournal {
     if (time().isAfter(outbox.deadline())) {
       throw new AppendRefusedException("a command has missed its deadline", null);
     }
-    // Hold the lock during the commit, so that the JournalFollower does not apply these records to the state a second time.
+    // Hold the lock during the commit, so that the JournalFollower does not apply these records to
+    // the state a second time.
     journal.lock().lock();
     try {
       commit(messages, outbox);
@@ -196,14 +201,17 @@ public final class KafkaJobJournal implements JobJournal {
         abort();
         throw new AppendRefusedException(String.valueOf(fault.get().getMessage()), e);
       }
-      throw new JournalLostException("cannot append to the journal", e);
+      throw new JournalAccessLostException("cannot append to the journal", e);
     } finally {
       journal.lock().unlock();
     }
     outbox.tasks().forEach(this::publish);
   }
 
-  /** Estimates the brokers' current time from the timestamp of the last appended record. Valid only after {@link #claim}. */
+  /**
+   * Estimates the brokers' current time from the timestamp of the last appended record. Valid only
+   * after {@link #claim}.
+   */
   Instant time() {
     return Instant.ofEpochMilli(datedMillis).plusNanos(System.nanoTime() - datedAtNanos);
   }
@@ -249,11 +257,11 @@ public final class KafkaJobJournal implements JobJournal {
         .findFirst();
   }
 
-  private void abort() throws JournalLostException {
+  private void abort() throws JournalAccessLostException {
     try {
       producer.abortTransaction();
     } catch (KafkaException | IllegalStateException e) {
-      throw new JournalLostException("cannot abort a transaction", e);
+      throw new JournalAccessLostException("cannot abort a transaction", e);
     }
   }
 
@@ -262,7 +270,8 @@ public final class KafkaJobJournal implements JobJournal {
       firstAppended = Math.min(firstAppended, at.offset());
       lastAppended = at.offset();
       datedMillis = at.timestamp();
-      // Pair the broker's timestamp with the local time at the transaction's start, because a broker with a slow disk responds long after it has
+      // Pair the broker's timestamp with the local time at the transaction's start, because a
+      // broker with a slow disk responds long after it has
       // set the record's timestamp.
       datedAtNanos = begin;
     }

@@ -1,19 +1,19 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.decision.key.KeyDirectives;
+import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
 import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.decision.message.TaskMessageFactory;
-import io.sealift.coordinator.decision.message.TaskTickets;
+import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
-import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
@@ -82,7 +82,8 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Gives the administrator a new access key if the batch has detected lost journal records. The old key cannot be trusted, because one of the lost records may have disabled it.
+   * Gives the administrator a new access key if the batch has detected lost journal records. The
+   * old key cannot be trusted, because one of the lost records may have disabled it.
    */
   void afterLoss(Changes changes) {
     Optional<String> loss = Restore.unconfirmedLoss(changes.state());
@@ -102,7 +103,8 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Creates the administrator's account, or updates its access key, when this coordinator takes over the engine.
+   * Creates the administrator's account, or updates its access key, when this coordinator takes
+   * over the engine.
    */
   void atClaim(Changes changes) {
     String key = Account.KIND + administrator.accountId();
@@ -122,15 +124,15 @@ public final class OutboxMessageFactory {
             changes.state().all(Region.class, Region.KIND).stream()
                 .flatMap(region -> ofRegion(changes.state(), region)),
             changes.state().regions().stream()
-                .map(region -> control(RegionRate.directive(changes.state(), region))),
-            KeyDirectives.all(changes.state()).stream().map(this::control),
+                .map(region -> control(RegionRateLimit.directive(changes.state(), region))),
+            KeyDirectiveFactory.all(changes.state()).stream().map(this::control),
             changes.state().all(RegionStore.class, RegionStore.KIND).stream().map(this::accepted))
         .flatMap(messages -> messages)
         .toList();
   }
 
   private static Stream<ProducerRecord<String, byte[]>> removedKeys(Changes changes) {
-    return KeyDirectives.removed(changes).map(OutboxMessageFactory::tombstone);
+    return KeyDirectiveFactory.removed(changes).map(OutboxMessageFactory::tombstone);
   }
 
   private static ProducerRecord<String, byte[]> tombstone(String key) {
@@ -138,7 +140,9 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Returns the directives that announce a region's removal, or that clear that announcement when the region is added again. They also clear the old store, key ring and rate limit of a removed region, and the store of a replaced machine, so that new agents do not inherit them.
+   * Returns the directives that announce a region's removal, or that clear that announcement when
+   * the region is added again. They also clear the old store, key ring and rate limit of a removed
+   * region, and the store of a replaced machine, so that new agents do not inherit them.
    */
   private Stream<ProducerRecord<String, byte[]>> ofRegion(ClusterState state, Region region) {
     RegionId id = region.region();
@@ -157,8 +161,8 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Returns directives that revoke the suspended access keys, because agents that ran before a restore still accept
-   * their tickets.
+   * Returns directives that revoke the suspended access keys, because agents that ran before a
+   * restore still accept their tickets.
    */
   private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {
     return SuspendedRight.all(state).stream()
@@ -171,7 +175,7 @@ public final class OutboxMessageFactory {
    * directives, accepted stores, withdrawn rights, events, and records of the archive.
    */
   List<ProducerRecord<String, byte[]>> messages(
-      Changes changes, JobDecider decider, List<ProducerRecord<String, byte[]>> deadLetters) {
+      Changes changes, EngineDecider decider, List<ProducerRecord<String, byte[]>> deadLetters) {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(deadLetters);
     for (CopyJobId over : JobDirectiveFactory.expired(changes)) {
       messages.add(tombstone(over.value()));
@@ -182,13 +186,13 @@ public final class OutboxMessageFactory {
     for (Optional<Entity> changed : records.values()) {
       if (changed.orElse(null) instanceof Region region) {
         ofRegion(changes.state(), region).forEach(messages::add);
-      } else if (changed.orElse(null) instanceof RegionRate rate) {
-        messages.add(control(RegionRate.directive(changes.state(), rate.region())));
+      } else if (changed.orElse(null) instanceof RegionRateLimit rate) {
+        messages.add(control(RegionRateLimit.directive(changes.state(), rate.region())));
       } else if (changed.orElse(null) instanceof RegionSettings settings) {
-        messages.add(control(RegionRate.directive(changes.state(), settings.region())));
+        messages.add(control(RegionRateLimit.directive(changes.state(), settings.region())));
       }
     }
-    KeyDirectives.changed(changes).forEach(directive -> messages.add(control(directive)));
+    KeyDirectiveFactory.changed(changes).forEach(directive -> messages.add(control(directive)));
     records.values().stream()
         .flatMap(Optional::stream)
         .filter(RegionStore.class::isInstance)
@@ -211,7 +215,8 @@ public final class OutboxMessageFactory {
   }
 
   List<ProducerRecord<String, byte[]>> tasks(Changes changes) {
-    TaskTickets fresh = new TaskTickets(tickets::sign, tickets.now(), EnginePolicy.TICKET_VALIDITY);
+    TaskTicketIssuer fresh =
+        new TaskTicketIssuer(tickets::sign, tickets.now(), EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory writer = new TaskMessageFactory(changes.state(), fresh, entries);
     return changes.tasks().stream()
         .flatMap(

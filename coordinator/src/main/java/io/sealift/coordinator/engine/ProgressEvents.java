@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
 final class ProgressEvents {
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  /** The time after which a slow copy gets another progress event, even if its percentage has not changed. */
+  /**
+   * The time after which a slow copy gets another progress event, even if its percentage has not
+   * changed.
+   */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
   private static final int MOST_IN_ROUND = 100;
@@ -48,7 +51,8 @@ final class ProgressEvents {
 
   /** Adds the events that are due. The targets that have waited the longest come first. */
   void addTo(Changes changes, Instant now) {
-    // Use the absolute difference, because the engine's time may go back when this coordinator becomes the owner again.
+    // Use the absolute difference, because the engine's time may go back when this coordinator
+    // becomes the owner again.
     if (Duration.between(lastRound, changes.time()).abs().compareTo(ROUND) < 0) {
       return;
     }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.net.kafka.ClockSafeClient;
+import io.sealift.net.kafka.ClockStepSafeClient;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicReader;
@@ -44,17 +44,20 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** An idle cluster announces the ticket key only once in this many intervals, to save traffic: every site downloads each announcement. */
+  /**
+   * An idle cluster announces the ticket key only once in this many intervals, to save traffic:
+   * every site downloads each announcement.
+   */
   private static final int QUIET_INTERVALS = 6;
 
   private static final int TIMEOUT_MILLIS = 30_000;
 
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final ClockSafeClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final ClockStepSafeClient<KafkaProducer<String, byte @Nullable []>> producer;
   private final Supplier<TicketKey> ticketKey;
   private final ExpiredDirectiveFinder leftovers;
-  private final AddressPublisher addresses = new AddressPublisher(this::send);
+  private final AgentAddressPublisher addresses = new AgentAddressPublisher(this::send);
   private final List<TopicReader> readers;
   private final BackgroundScheduler repeating = new BackgroundScheduler("ticket-key-announcer");
 
@@ -67,7 +70,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) TIMEOUT_MILLIS);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
-    this.producer = ClockSafeClient.producer(properties);
+    this.producer = ClockStepSafeClient.producer(properties);
     this.ticketKey = ticketKey;
     this.leftovers = new ExpiredDirectiveFinder(ticketKey.get().key(), clock);
     this.readers =
@@ -88,7 +91,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   public static TicketKeyAnnouncer start(
       KafkaSettings settings,
       TicketSigner signer,
-      ClusterView view,
+      ClusterStateReplica view,
       KafkaHealth health,
       Clock clock,
       Duration interval)
@@ -154,18 +157,21 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     replaced = isReplaced;
   }
 
-  /** Starts publishing the agents' addresses to all sites, while {@code isInCharge} is true.
- *
- * @param clock the clock that {@code agents} uses */
+  /**
+   * Starts publishing the agents' addresses to all sites, while {@code isInCharge} is true.
+   *
+   * @param clock the clock that {@code agents} uses
+   */
   public void publishAddresses(AgentRegistry agents, Clock clock, BooleanSupplier isInCharge) {
     repeating.repeat(
         Duration.ZERO,
-        AddressPublisher.STEP,
+        AgentAddressPublisher.STEP,
         () -> addresses.step(agents, isInCharge.getAsBoolean(), clock.instant()));
   }
 
   private void repeat() throws InterruptedException {
-    // Announce the key early if another directive has arrived. That directive may be the address of a new agent, which needs the coordinator's time from the announcement.
+    // Announce the key early if another directive has arrived. That directive may be the address of
+    // a new agent, which needs the coordinator's time from the announcement.
     if (leftovers.takeNews() || ++intervals >= QUIET_INTERVALS) {
       intervals = 0;
       announceAgain();

@@ -28,9 +28,11 @@ public final class UserEventRouter {
   private final ProgressEvents progress;
   private final boolean hasAccountTopics;
 
-  /** Creates a router that writes every event to the cluster-wide events topic.
- *
- * @param hasAccountTopics whether an event also goes to its account's own topic */
+  /**
+   * Creates a router that writes every event to the cluster-wide events topic.
+   *
+   * @param hasAccountTopics whether an event also goes to its account's own topic
+   */
   public UserEventRouter(ProgressSource source, IdSource ids, boolean hasAccountTopics) {
     this.progress = new ProgressEvents(source, ids);
     this.hasAccountTopics = hasAccountTopics;

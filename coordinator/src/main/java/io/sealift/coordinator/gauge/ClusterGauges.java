@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Restore;
@@ -39,21 +39,24 @@ import java.util.Set;
 public final class ClusterGauges {
   private static final int MAX_PROBLEMS = 100;
 
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final MeterRegistry registry;
-  private final GaugeRows rows;
+  private final MultiGaugeUpdater rows;
   private final RegionGauges regions;
   private final TargetGauges targets;
-  private final VersionGauges versions;
+  private final ReplicationLagGauges versions;
 
   /** The gauges are empty until the first {@link #refresh}. */
   public ClusterGauges(
-      ClusterView view, LiveAgents agents, ProgressAggregator progress, MeterRegistry registry) {
+      ClusterStateReplica view,
+      LiveAgents agents,
+      ProgressAggregator progress,
+      MeterRegistry registry) {
     this.view = view;
     this.registry = registry;
-    this.rows = new GaugeRows(registry);
+    this.rows = new MultiGaugeUpdater(registry);
     this.regions = new RegionGauges(view, agents, rows);
-    this.versions = new VersionGauges(view, rows);
+    this.versions = new ReplicationLagGauges(view, rows);
     this.targets = new TargetGauges(view, progress, rows);
   }
 

@@ -2,7 +2,7 @@ package io.sealift.coordinator.gauge;
 
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -26,7 +26,7 @@ import java.util.Optional;
 /**
  * Gauges of each region. A region without agents is exported too, so that monitoring can detect it.
  */
-record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
+record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdater rows) {
   void add(RegionId region, Instant now) {
     Tags tags = Tags.of("region", region.value());
     List<AgentRegistered> alive = agents.aliveIn(region, now);
@@ -35,8 +35,9 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     RegionJsonMapper.store(alive, false)
         .ifPresent(
             store -> addProblem(MetricNames.STORE_PROBLEM, tags, store.kind(), store.problem()));
-    Optional<WriteRefusal> refusal = RegionJsonMapper.writeProblem(alive).map(WriteProblem::cause);
-    for (WriteRefusal each : WriteRefusal.values()) {
+    Optional<WriteFailureCause> refusal =
+        RegionJsonMapper.writeProblem(alive).map(WriteProblem::cause);
+    for (WriteFailureCause each : WriteFailureCause.values()) {
       rows.flag(
           MetricNames.WRITE_PROBLEM,
           tags.and("reason", word(each.name())),

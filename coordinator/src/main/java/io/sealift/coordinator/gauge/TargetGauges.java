@@ -3,7 +3,7 @@ package io.sealift.coordinator.gauge;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
@@ -28,11 +28,11 @@ final class TargetGauges {
   private record LastProgress(TargetState state, long bytesDone, Instant since) {}
 
   private final ProgressAggregator progress;
-  private final ClusterView view;
-  private final GaugeRows rows;
+  private final ClusterStateReplica view;
+  private final MultiGaugeUpdater rows;
   private final Map<TargetId, LastProgress> seen = new HashMap<>();
 
-  TargetGauges(ClusterView view, ProgressAggregator progress, GaugeRows rows) {
+  TargetGauges(ClusterStateReplica view, ProgressAggregator progress, MultiGaugeUpdater rows) {
     this.view = view;
     this.progress = progress;
     this.rows = rows;

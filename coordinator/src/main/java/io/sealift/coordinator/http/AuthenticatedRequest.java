@@ -1,6 +1,6 @@
 package io.sealift.coordinator.http;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 
@@ -8,7 +8,7 @@ import io.sealift.model.TraceParent;
 public interface AuthenticatedRequest {
   AccountId account();
 
-  Identity identity();
+  CallerIdentity identity();
 
   TraceParent trace();
 }

@@ -15,15 +15,18 @@ import java.util.function.Function;
  */
 public record CommandGateway(CommandSender sender, Executor workers) {
   /**
-   * Sends the command. If it is accepted, {@code answer} converts the id of the affected object to the response.
-   * Otherwise, the stage fails with a {@link RefusedException}.
+   * Sends the command. If it is accepted, {@code answer} converts the id of the affected object to
+   * the response. Otherwise, the stage fails with a {@link RefusedException}.
    */
   public <T> CompletionStage<T> send(
       AuthenticatedRequest request, Command command, Function<String, T> answer) {
     return decide(request, command, outcome -> answer.apply(subject(outcome)));
   }
 
-  /** Sends the command to the engine. If it is accepted, {@code answer} converts the whole {@link CommandOutcome} to the response. Otherwise, the stage fails with a {@link RefusedException}. */
+  /**
+   * Sends the command to the engine. If it is accepted, {@code answer} converts the whole {@link
+   * CommandOutcome} to the response. Otherwise, the stage fails with a {@link RefusedException}.
+   */
   public <T> CompletionStage<T> decide(
       AuthenticatedRequest request, Command command, Function<CommandOutcome, T> answer) {
     return sender

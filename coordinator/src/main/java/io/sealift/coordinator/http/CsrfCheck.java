@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
  * this server as the origin.
  */
 final class CsrfCheck {
-  /** The request header in which the console sends its session's CSRF secret. When signing in, any value is accepted. */
+  /**
+   * The request header in which the console sends its session's CSRF secret. When signing in, any
+   * value is accepted.
+   */
   static final String HEADER = "x-sealift-console";
 
   private static final Pattern SCHEME = Pattern.compile("https?://");

@@ -22,7 +22,10 @@ public record HttpExchange(
     return String.valueOf(request.remoteAddress().hostAddress());
   }
 
-  /** Returns the request headers by lower-case name. Omits repeated headers, because the signature covers only one value. */
+  /**
+   * Returns the request headers by lower-case name. Omits repeated headers, because the signature
+   * covers only one value.
+   */
   public Map<String, String> headers() {
     MultiMap all = request.headers();
     Map<String, String> single = new HashMap<>();

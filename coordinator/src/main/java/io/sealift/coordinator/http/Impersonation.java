@@ -21,7 +21,11 @@ final class Impersonation {
 
   private Impersonation() {}
 
-  /** Returns the call with its account switched to the {@code named} account, or else to the owner of the object in its path. Only administrators may switch, and the audit log still records them as the caller. */
+  /**
+   * Returns the call with its account switched to the {@code named} account, or else to the owner
+   * of the object in its path. Only administrators may switch, and the audit log still records them
+   * as the caller.
+   */
   static RestCall forOwner(RestCall call, Optional<String> named) {
     if (!Permissions.allowsImpersonation(call.audit().action())) {
       return call;
@@ -64,7 +68,8 @@ final class Impersonation {
     boolean isLook = call.audit().action().startsWith("GET");
     return state
         .image(path.getOrDefault("imageId", ""))
-        // Do not impersonate the owner to read an image that is shared with the administrator. As an ordinary recipient, the administrator can export it.
+        // Do not impersonate the owner to read an image that is shared with the administrator. As
+        // an ordinary recipient, the administrator can export it.
         .filter(image -> !isLook || state.images().relation(call.account(), image).isEmpty())
         .map(Image::account)
         .or(() -> state.job(work).map(CopyJob::account))

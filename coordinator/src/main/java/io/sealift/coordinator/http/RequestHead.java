@@ -19,7 +19,10 @@ public record RequestHead(SignedRequest signed, QueryString query) {
   public enum BodyFormat {
     /** A JSON body, which requires a Content-Length header. */
     JSON("application/json"),
-    /** A URL-encoded form. It needs no Content-Length, because Alibaba's SDKs send even an empty body in chunks. */
+    /**
+     * A URL-encoded form. It needs no Content-Length, because Alibaba's SDKs send even an empty
+     * body in chunks.
+     */
     FORM("application/x-www-form-urlencoded");
 
     private final String mediaType;

@@ -3,11 +3,11 @@ package io.sealift.coordinator.http;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.Authenticator.ReplayEffect;
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.engine.EngineUnavailableException;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.model.TraceParent;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.protocol.api.Refusal;
@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles REST and RPC requests in the same steps: validate the headers, verify the signature, read the body, run the endpoint, write the audit record, and respond. Slow work and work that takes locks runs on the workers. Requests and responses are
- * used only on their event loop.
+ * Handles REST and RPC requests in the same steps: validate the headers, verify the signature, read
+ * the body, run the endpoint, write the audit record, and respond. Slow work and work that takes
+ * locks runs on the workers. Requests and responses are used only on their event loop.
  */
 public final class RequestPipeline {
   private static final Logger LOGGER = LoggerFactory.getLogger(RequestPipeline.class);
@@ -52,7 +53,7 @@ public final class RequestPipeline {
    */
   public record Services(
       Executor workers,
-      ClusterView view,
+      ClusterStateReplica view,
       CommandGateway commands,
       InstantSource clock,
       CoordinatorAudit audits,
@@ -68,7 +69,9 @@ public final class RequestPipeline {
     this.writer = new ResponseWriter(services.workers(), services.maxEventStreams());
   }
 
-  /** An error response in the format of the REST or the RPC API, with its code for the audit log. */
+  /**
+   * An error response in the format of the REST or the RPC API, with its code for the audit log.
+   */
   public record ErrorResponse(String code, Response response) {}
 
   /** Converts a failure to an error response in the format of the REST or the RPC API. */
@@ -186,7 +189,8 @@ public final class RequestPipeline {
 
   /**
    * Authenticates the caller, names it in the audit record, and checks that its access key allows
-   * the action. After too many failures from one IP address, the error no longer says why authentication failed.
+   * the action. After too many failures from one IP address, the error no longer says why
+   * authentication failed.
    *
    * @param check gets the current time; throws to refuse the caller
    * @throws RefusedException with the reason of {@code check}, or with {@code TOO_MANY_REQUESTS},
@@ -210,7 +214,7 @@ public final class RequestPipeline {
     try {
       Authentication authentication = check.apply(now);
       ConnectionGuard.connectionOf(exchange.request()).authenticated();
-      Identity identity = authentication.identity();
+      CallerIdentity identity = authentication.identity();
       audit.setCaller(identity.account().value(), identity.role().name());
       return authentication;
     } catch (RefusedException e) {

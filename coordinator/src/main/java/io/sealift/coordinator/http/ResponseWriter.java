@@ -22,7 +22,9 @@ final class ResponseWriter {
   }
 
   /**
-   * Reserves capacity for a server-sent event stream, or returns false if the account may open no more. After a success, the caller must call {@link #write} even if the client has disconnected, so that the capacity is released. Safe for use by many threads.
+   * Reserves capacity for a server-sent event stream, or returns false if the account may open no
+   * more. After a success, the caller must call {@link #write} even if the client has disconnected,
+   * so that the capacity is released. Safe for use by many threads.
    */
   boolean reserveStream(AccountId account) {
     return eventStreams.tryAcquire(account);
@@ -55,7 +57,8 @@ final class ResponseWriter {
     if (request.isEnded()) {
       ConnectionGuard.connectionOf(request).responseSent();
     } else {
-      // Lingering close: drain the unread request briefly, so that no TCP reset discards the response.
+      // Lingering close: drain the unread request briefly, so that no TCP reset discards the
+      // response.
       ConnectionGuard.connectionOf(request).closeSoon();
       request.resume();
     }

@@ -2,7 +2,7 @@ package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.account.TokenAuthenticator;
 import io.sealift.coordinator.audit.RequestAudit;
@@ -57,8 +57,8 @@ record RestAuthenticator(
       String authorization) {
     static final Caller UNKNOWN = new Caller(Optional.empty(), Optional.empty(), "");
 
-    Identity identity() {
-      return authentication.map(Authentication::identity).orElse(Identity.NOBODY);
+    CallerIdentity identity() {
+      return authentication.map(Authentication::identity).orElse(CallerIdentity.NOBODY);
     }
   }
 
@@ -106,8 +106,8 @@ record RestAuthenticator(
   }
 
   /**
-   * Authenticates by signature. An error also quotes the {@code Host} header, because the signature covers that header, and
-   * a proxy that rewrites it makes a correct key look wrong.
+   * Authenticates by signature. An error also quotes the {@code Host} header, because the signature
+   * covers that header, and a proxy that rewrites it makes a correct key look wrong.
    */
   private Authentication ofSignature(RequestHead head, Instant now) {
     try {
@@ -149,7 +149,7 @@ record RestAuthenticator(
   }
 
   CompletionStage<Caller> signIn(HttpExchange exchange, byte[] body, RequestAudit audit) {
-    NewSession given = JsonBody.read(body, NewSession.class);
+    NewSession given = JsonRequestParser.read(body, NewSession.class);
     if (given.linkToken().isEmpty()) {
       return CompletableFuture.completedFuture(ofAccessKey(exchange, given, audit));
     }

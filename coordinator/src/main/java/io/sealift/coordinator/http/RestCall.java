@@ -1,9 +1,9 @@
 package io.sealift.coordinator.http;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
@@ -34,7 +34,7 @@ import java.util.function.Function;
  */
 @RecordBuilder
 public record RestCall(
-    Identity identity,
+    CallerIdentity identity,
     AccountId account,
     AccessRight accessKey,
     Optional<SessionToken> session,
@@ -55,7 +55,10 @@ public record RestCall(
     return services.clock().instant();
   }
 
-  /** Computes a result from the cluster's state. The function runs under the lock of {@link ClusterView#read}, so it must be fast. */
+  /**
+   * Computes a result from the cluster's state. The function runs under the lock of {@link
+   * ClusterStateReplica#read}, so it must be fast.
+   */
   public <T> T read(Function<ClusterState, T> question) {
     return services.view().read(question);
   }
@@ -68,7 +71,10 @@ public record RestCall(
     return services.commands().send(this, command, answer);
   }
 
-  /** Whether the caller has the administrator role. False for an access key with a scope, even in an administrator's account. */
+  /**
+   * Whether the caller has the administrator role. False for an access key with a scope, even in an
+   * administrator's account.
+   */
   public boolean isAdministrator() {
     return identity.role() == AccountRole.ADMINISTRATOR;
   }
@@ -145,7 +151,7 @@ public record RestCall(
    * @throws RefusedException with {@code INVALID} if a value does not fit its component
    */
   public <T extends Record> T query(Class<T> type) {
-    return JsonBody.ofParameters(query, type);
+    return JsonRequestParser.ofParameters(query, type);
   }
 
   /**
@@ -154,7 +160,7 @@ public record RestCall(
    * @throws RefusedException with {@code INVALID} if the body does not match the type
    */
   public <T> T body(Class<T> type) {
-    return JsonBody.read(body.getBytes(), type);
+    return JsonRequestParser.read(body.getBytes(), type);
   }
 
   /** Refuses a body that contains any field. */

@@ -2,8 +2,8 @@ package io.sealift.coordinator.http;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.http.EndpointHandler.EndpointSpec;
 import io.sealift.coordinator.http.RestAuthenticator.Access;
+import io.sealift.coordinator.http.RestRequestDispatcher.EndpointSpec;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Refusal;
@@ -44,7 +44,7 @@ public final class Routes {
   private static final Logger LOGGER = LoggerFactory.getLogger(Routes.class);
 
   private final Router router;
-  private final EndpointHandler endpoints;
+  private final RestRequestDispatcher endpoints;
   private final Map<String, List<String>> methods = new LinkedHashMap<>();
 
   /**
@@ -61,14 +61,17 @@ public final class Routes {
       IdSource ids) {
     this.router = Router.router(vertx);
     this.endpoints =
-        new EndpointHandler(
+        new RestRequestDispatcher(
             pipeline,
             new RestAuthenticator(
                 pipeline, authenticator, cookie, pipeline.services().clock(), ids),
             ids);
   }
 
-  /** Adds an authenticated GET endpoint. The components of the {@code query} record classes name its query parameters. */
+  /**
+   * Adds an authenticated GET endpoint. The components of the {@code query} record classes name its
+   * query parameters.
+   */
   public Routes get(
       ApiRoute<?, ?> route, Function<RestCall, Response> endpoint, Class<?>... query) {
     return getLater(route, atOnce(endpoint), query);
@@ -79,7 +82,10 @@ public final class Routes {
     return add(route, Access.SIGNED, 0, parameters(query), endpoint);
   }
 
-  /** Adds an authenticated DELETE endpoint. The components of the {@code query} record classes name its query parameters. */
+  /**
+   * Adds an authenticated DELETE endpoint. The components of the {@code query} record classes name
+   * its query parameters.
+   */
   public Routes delete(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
     return add(route, Access.SIGNED, 0, parameters(query), endpoint);
   }
@@ -117,7 +123,10 @@ public final class Routes {
     return add(route, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
   }
 
-  /** Adds an authenticated DELETE endpoint that read-only callers (viewers) may use too, for example to end their session. */
+  /**
+   * Adds an authenticated DELETE endpoint that read-only callers (viewers) may use too, for example
+   * to end their session.
+   */
   public Routes deleteForViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
     return add(route, Access.SIGNED_BY_ANYBODY, 0, Set.of(), endpoint);
   }
@@ -127,7 +136,10 @@ public final class Routes {
     return add(route, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
-  /** Adds a POST endpoint that needs no signature. Its handler must authenticate the caller from the request body. */
+  /**
+   * Adds a POST endpoint that needs no signature. Its handler must authenticate the caller from the
+   * request body.
+   */
   public Routes openPost(ApiRoute<?, ?> route, RouteHandler endpoint) {
     return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }

@@ -16,12 +16,17 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  /** Adds the problems of backups and of the recovery key to {@code found}. 
- * @param branches the remote sites that could receive the head office's backup; their outages can explain why it is unsent */
-  static void check(BackupApi.BackupsJson backups, List<RegionId> branches, List<Finding> found) {
+  /**
+   * Adds the problems of backups and of the recovery key to {@code found}.
+   *
+   * @param branches the remote sites that could receive the head office's backup; their outages can
+   *     explain why it is unsent
+   */
+  static void check(
+      BackupApi.BackupsJson backups, List<RegionId> branches, List<ProblemFinding> found) {
     for (MachineBackupJson machine : backups.machines()) {
 
-      Optional<Finding> finding =
+      Optional<ProblemFinding> finding =
           ofMachine(machine)
               .or(
                   () ->
@@ -31,7 +36,8 @@ final class BackupChecks {
     if (backups.recoveryKey().isPresent() && backups.checkedAt().isEmpty()) {
 
       found.add(
-          new Finding(ProblemCode.RECOVERY_KEY_UNCHECKED, CLUSTER, "The recovery key is unchecked")
+          new ProblemFinding(
+                  ProblemCode.RECOVERY_KEY_UNCHECKED, CLUSTER, "The recovery key is unchecked")
               .detail("Without it, no backup opens.")
               .warning()
               .remedy(
@@ -39,7 +45,7 @@ final class BackupChecks {
     }
   }
 
-  private static Optional<Finding> ofMachine(MachineBackupJson machine) {
+  private static Optional<ProblemFinding> ofMachine(MachineBackupJson machine) {
     if (machine.state().is(BackupState.FAILED)) {
       return Optional.of(
           finding(ProblemCode.BACKUP_FAILED, machine, "fails")
@@ -52,7 +58,7 @@ final class BackupChecks {
               .remedy(AGAIN)
               .causedBy(
                   atItsSite(machine, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)
-                      .or(Finding::cutsOffAll)));
+                      .or(ProblemFinding::cutsOffAll)));
     }
     if (machine.state().is(BackupState.OTHER_KEY)) {
       return Optional.of(
@@ -70,44 +76,50 @@ final class BackupChecks {
   }
 
   /**
-   * Matches the problems at the machine's site that can explain a backup problem: those with the given codes, and unavailable or missing keys.
+   * Matches the problems at the machine's site that can explain a backup problem: those with the
+   * given codes, and unavailable or missing keys.
    */
-  private static Predicate<Finding> atItsSite(MachineBackupJson machine, ProblemCode... codes) {
+  private static Predicate<ProblemFinding> atItsSite(
+      MachineBackupJson machine, ProblemCode... codes) {
     return machine
         .region()
         .map(
             region ->
-                RootCauses.in(region, codes)
+                RootCauseAnalysis.in(region, codes)
                     .or(
-                        RootCauses.in(
+                        RootCauseAnalysis.in(
                             region, ProblemCode.KEYS_UNAVAILABLE, ProblemCode.KEY_RING_MISSING)))
-        .orElse(RootCauses.NONE);
+        .orElse(RootCauseAnalysis.NONE);
   }
 
   /**
-   * Reports one cluster-wide problem if the head office's backups are unsent, stored on only one machine, or disabled. Regions only inherit these states, so they get no separate problem.
+   * Reports one cluster-wide problem if the head office's backups are unsent, stored on only one
+   * machine, or disabled. Regions only inherit these states, so they get no separate problem.
    */
-  private static Optional<Finding> ofCluster(
+  private static Optional<ProblemFinding> ofCluster(
       MachineBackupJson headOffice, List<RegionId> branches) {
     if (headOffice.state().is(BackupState.UNSENT)) {
-      Finding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
+      ProblemFinding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
 
       branches.forEach(
           branch ->
               unsent.causedBy(
-                  RootCauses.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
+                  RootCauseAnalysis.in(
+                      branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
       return Optional.of(unsent);
     }
     if (headOffice.state().is(BackupState.LOCAL)) {
       return Optional.of(
-          new Finding(ProblemCode.BACKUP_LOCAL, CLUSTER, "The backups are only on this machine")
+          new ProblemFinding(
+                  ProblemCode.BACKUP_LOCAL, CLUSTER, "The backups are only on this machine")
               .detail("Add a site, or set coordinator.backup-directory to another drive.")
               .warning());
     }
     if (headOffice.state().is(BackupState.OFF)) {
 
       return Optional.of(
-          new Finding(ProblemCode.RECOVERY_KEY_MISSING, CLUSTER, "The cluster makes no backups")
+          new ProblemFinding(
+                  ProblemCode.RECOVERY_KEY_MISSING, CLUSTER, "The cluster makes no backups")
               .detail("It has no recovery key.")
               .warning()
               .remedy(Remedy.of("to create one", "backup new-key")));
@@ -115,9 +127,9 @@ final class BackupChecks {
     return Optional.empty();
   }
 
-  private static Finding finding(ProblemCode code, MachineBackupJson machine, String event) {
+  private static ProblemFinding finding(ProblemCode code, MachineBackupJson machine, String event) {
     String name = machine.region().map(RegionId::value).orElse("the head office");
-    return new Finding(code, machine.machine(), "The backup of %s %s".formatted(name, event))
+    return new ProblemFinding(code, machine.machine(), "The backup of %s %s".formatted(name, event))
         .detail("The reason: %s.".formatted(machine.reason().orElseThrow()));
   }
 }

@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The problems of links, restores, certificates and clocks. Only administrators see them, except for links that block a user's copy.
+ * The problems of links, restores, certificates and clocks. Only administrators see them, except
+ * for links that block a user's copy.
  */
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
@@ -38,16 +39,19 @@ final class ClusterChecks {
 
   private ClusterChecks() {}
 
-  static void clocks(ClusterState state, LiveAgents agents, Instant now, List<Finding> found) {
+  static void clocks(
+      ClusterState state, LiveAgents agents, Instant now, List<ProblemFinding> found) {
     Duration jump = ClockReading.of(state).map(ClockReading::jump).orElse(Duration.ZERO);
-    // Downtime looks like a forward jump of the clock. So report a forward jump of less than a day only if it happened while this process was running.
+    // Downtime looks like a forward jump of the clock. So report a forward jump of less than a day
+    // only if it happened while this process was running.
     boolean wasSeen = isLarge(Duration.between(STEADY.instant(), now));
     if (isLarge(jump) && (wasSeen || jump.isNegative() || jump.toDays() > 0)) {
       String message =
           "The coordinator's clock is %s the time that the cluster has counted. Correct it if it is"
               + " wrong. After a correction or a long stop, this warning ends by itself.";
       found.add(
-          new Finding(ProblemCode.CLOCK_JUMPED, CLUSTER, "The coordinator's clock is in doubt")
+          new ProblemFinding(
+                  ProblemCode.CLOCK_JUMPED, CLUSTER, "The coordinator's clock is in doubt")
               .detail(message.formatted(words(jump)))
               .warning());
     }
@@ -59,15 +63,16 @@ final class ClusterChecks {
               "The clock of agent %s in region %s is %s the coordinator's. Correct the wrong one."
                   .formatted(heard.agent().agentId(), region, words(error));
           found.add(
-              new Finding(
+              new ProblemFinding(
                       ProblemCode.CLOCK_WRONG, region, "The clock of %s differs".formatted(region))
                   .detail(message)
                   .in(region)
-                  // Blame the agent's clock skew on a jump of the coordinator's clock only if the jump accounts for that skew.
+                  // Blame the agent's clock skew on a jump of the coordinator's clock only if the
+                  // jump accounts for that skew.
                   .causedBy(
                       isLarge(error.plus(jump))
-                          ? RootCauses.NONE
-                          : RootCauses.any(ProblemCode.CLOCK_JUMPED)));
+                          ? RootCauseAnalysis.NONE
+                          : RootCauseAnalysis.any(ProblemCode.CLOCK_JUMPED)));
           break;
         }
       }
@@ -84,7 +89,7 @@ final class ClusterChecks {
         + (error.isNegative() ? " behind" : " ahead of");
   }
 
-  static void restore(ClusterState state, List<Finding> found) {
+  static void restore(ClusterState state, List<ProblemFinding> found) {
     Optional<Instant> unconfirmed = UnconfirmedImageName.waitingSince(state);
     if (unconfirmed.isPresent()) {
       String message =
@@ -96,7 +101,7 @@ final class ClusterChecks {
                           + " the coordinator's new administrator.env.")
               .orElse("Releases, and access keys and shares from a backup, wait for confirmation.");
       found.add(
-          new Finding(
+          new ProblemFinding(
                   ProblemCode.RESTORE_UNCONFIRMED,
                   CLUSTER,
                   Restore.unconfirmedLoss(state).isPresent()
@@ -114,33 +119,34 @@ final class ClusterChecks {
     if (!held.isEmpty()) {
       String message =
           "Jobs wait until agents have checked the store of %s.".formatted(String.join(", ", held));
-      Finding finding =
-          new Finding(
+      ProblemFinding finding =
+          new ProblemFinding(
                   ProblemCode.RESTORE_COMPARING,
                   CLUSTER,
                   "A restore waits for a check of the stores")
               .detail(message)
               .since(Restore.of(state).orElseThrow().at())
               .warning();
-      held.forEach(region -> finding.causedBy(RootCauses.outageOf(new RegionId(region))));
+      held.forEach(region -> finding.causedBy(RootCauseAnalysis.outageOf(new RegionId(region))));
       found.add(finding);
     }
   }
 
-  static void webhooks(ClusterState state, List<Finding> found) {
+  static void webhooks(ClusterState state, List<ProblemFinding> found) {
     for (Webhook hook : Webhook.all(state)) {
       Remedy test = Remedy.of("to test it", "notify test", hook.webhookId());
       hook.failure()
           .map(why -> "Messages to %s fail: %s.".formatted(hook.origin(), why))
           .map(
               message ->
-                  new Finding(ProblemCode.WEBHOOK_FAILING, hook.webhookId(), "A webhook fails")
+                  new ProblemFinding(
+                          ProblemCode.WEBHOOK_FAILING, hook.webhookId(), "A webhook fails")
                       .detail(message))
           .ifPresent(finding -> found.add(finding.warning().remedy(test)));
     }
   }
 
-  static void certificates(ClusterCertificates all, Instant now, List<Finding> found) {
+  static void certificates(ClusterCertificates all, Instant now, List<ProblemFinding> found) {
     all.apiProblem()
         .map(
             reason ->
@@ -149,7 +155,7 @@ final class ClusterChecks {
         .ifPresent(
             message ->
                 found.add(
-                    new Finding(
+                    new ProblemFinding(
                             ProblemCode.CERTIFICATE_UNUSABLE,
                             "the API",
                             "The API cannot use its certificate")
@@ -159,7 +165,7 @@ final class ClusterChecks {
         .forEach(one -> found.add(expiring(one, now)));
   }
 
-  private static Finding expiring(WatchedCertificate watched, Instant now) {
+  private static ProblemFinding expiring(WatchedCertificate watched, Instant now) {
     CertificateJson certificate = watched.json();
     String message =
         "The certificate of %s %s. %s"
@@ -174,22 +180,23 @@ final class ClusterChecks {
     String holder = certificate.region().map(RegionId::value).orElse(watched.holder().words());
     String headline =
         "A certificate of %s is %s".formatted(holder, hasExpired ? "expired" : "expiring");
-    Finding finding =
-        new Finding(ProblemCode.CERTIFICATE_EXPIRING, certificate.holder(), headline)
+    ProblemFinding finding =
+        new ProblemFinding(ProblemCode.CERTIFICATE_EXPIRING, certificate.holder(), headline)
             .detail(message);
     if (hasExpired) {
       finding.exactlySince(certificate.expiresAt());
       if (certificate.region().isPresent() || watched.holder() == Holder.BROKER) {
         finding.cuttingOff();
       } else if (watched.holder() == Holder.API) {
-        finding.causedBy(RootCauses.any(ProblemCode.CERTIFICATE_UNUSABLE));
+        finding.causedBy(RootCauseAnalysis.any(ProblemCode.CERTIFICATE_UNUSABLE));
       }
     } else {
       finding.since(certificate.warnsFrom());
       if (certificate.renews()) {
         certificate
             .region()
-            .ifPresent(region -> finding.causedBy(RootCauses.in(region, ProblemCode.NO_AGENT)));
+            .ifPresent(
+                region -> finding.causedBy(RootCauseAnalysis.in(region, ProblemCode.NO_AGENT)));
       }
     }
     certificate.region().ifPresent(finding::in);
@@ -206,9 +213,11 @@ final class ClusterChecks {
   private record ClosedLink(RegionId source, RegionId target, String why) {}
 
   /**
-   * Reports links on which the target region cannot reach the source, but only while a copy waits for them. An unreachable site is otherwise normal, for example behind NAT.
+   * Reports links on which the target region cannot reach the source, but only while a copy waits
+   * for them. An unreachable site is otherwise normal, for example behind NAT.
    */
-  static void links(ClusterState state, RegionReader regions, Instant now, List<Finding> found) {
+  static void links(
+      ClusterState state, RegionReader regions, Instant now, List<ProblemFinding> found) {
     Map<ClosedLink, Set<AccountId>> waiting = new LinkedHashMap<>();
     for (TargetCopy copy : state.work().openTargets()) {
       copy.fetchesFrom(state)
@@ -230,21 +239,25 @@ final class ClusterChecks {
                 closedLink(link, owners, regions.agents().links().isOpen(link.source(), now))));
   }
 
-  /** Creates the problem for a link on which the target cannot reach the source. Suggests a hub only if some region can reach the source. */
-  private static Finding closedLink(ClosedLink link, Set<AccountId> owners, boolean isReached) {
+  /**
+   * Creates the problem for a link on which the target cannot reach the source. Suggests a hub only
+   * if some region can reach the source.
+   */
+  private static ProblemFinding closedLink(
+      ClosedLink link, Set<AccountId> owners, boolean isReached) {
     String message =
         "Copies wait, because %s. Open that port or repair the path, or %s."
             .formatted(
                 link.why(),
                 isReached ? "cancel them and copy through a hub" : "export the image there");
-    return new Finding(
+    return new ProblemFinding(
             ProblemCode.LINK_CLOSED,
             link.source() + "/" + link.target(),
             "%s cannot reach %s".formatted(link.target(), link.source()))
         .detail(message)
         .causedBy(
-            RootCauses.in(link.source(), ProblemCode.NO_AGENT)
-                .or(RootCauses.in(link.target(), ProblemCode.NO_AGENT)))
+            RootCauseAnalysis.in(link.source(), ProblemCode.NO_AGENT)
+                .or(RootCauseAnalysis.in(link.target(), ProblemCode.NO_AGENT)))
         .in(link.target())
         .remedy(
             isReached

@@ -11,10 +11,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Tracks whether this coordinator and Kafka work, and reports outages as problems that all users see. Thread-safe. */
+/**
+ * Tracks whether this coordinator and Kafka work, and reports outages as problems that all users
+ * see. Thread-safe.
+ */
 public final class CoordinatorHealth {
   /**
-   * The grace period before a coordinator that is not ready is reported as a problem. It is long enough for a failover, or for adding a region.
+   * The grace period before a coordinator that is not ready is reported as a problem. It is long
+   * enough for a failover, or for adding a region.
    */
   private static final Duration DISTURBANCE = Duration.ofSeconds(30);
 
@@ -44,7 +48,10 @@ public final class CoordinatorHealth {
     return failure.get().or(kafka::problem);
   }
 
-  /** Wraps a command sender, so that each failure to get the engine's answer marks the coordinator as not ready for some seconds. */
+  /**
+   * Wraps a command sender, so that each failure to get the engine's answer marks the coordinator
+   * as not ready for some seconds.
+   */
   public CommandSender watching(CommandSender sender) {
     return (account, trace, command, accessKeyId) ->
         sender
@@ -60,10 +67,11 @@ public final class CoordinatorHealth {
   }
 
   /** Inserts the problems of this coordinator and of Kafka at the front of the list. */
-  synchronized void check(Instant now, List<Finding> found) {
+  synchronized void check(Instant now, List<ProblemFinding> found) {
     Optional<String> reason = whyNotReady();
     notReadySince = reason.isPresent() ? Optional.of(notReadySince.orElse(now)) : Optional.empty();
-    Predicate<Finding> causes = RootCauses.any(ProblemCode.KAFKA_DISK_FULL).or(Finding::cutsOffAll);
+    Predicate<ProblemFinding> causes =
+        RootCauseAnalysis.any(ProblemCode.KAFKA_DISK_FULL).or(ProblemFinding::cutsOffAll);
     if (kafka.isUnreachable()) {
       found.add(
           0,
@@ -80,7 +88,7 @@ public final class CoordinatorHealth {
               .detail(
                   "The reason: %s. Run 'sealift doctor' on its machine.".formatted(reason.get()))
               .since(notReadySince.get())
-              .causedBy(failure.get().isPresent() ? RootCauses.NONE : causes));
+              .causedBy(failure.get().isPresent() ? RootCauseAnalysis.NONE : causes));
     }
     shortage
         .get()
@@ -97,7 +105,7 @@ public final class CoordinatorHealth {
         .anyMatch(code -> code.matches("KAFKA_UNAVAILABLE|COORDINATOR_NOT_READY"));
   }
 
-  private static Finding finding(ProblemCode code, String message) {
-    return new Finding(code, "cluster", message).shownTo(caller -> true);
+  private static ProblemFinding finding(ProblemCode code, String message) {
+    return new ProblemFinding(code, "cluster", message).shownTo(caller -> true);
   }
 }

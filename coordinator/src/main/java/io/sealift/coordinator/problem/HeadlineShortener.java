@@ -2,7 +2,9 @@ package io.sealift.coordinator.problem;
 
 import io.sealift.protocol.api.Problem;
 
-/** Shortens a problem's message to the length limit for headlines, by abbreviating long names in it. */
+/**
+ * Shortens a problem's message to the length limit for headlines, by abbreviating long names in it.
+ */
 final class HeadlineShortener {
   private HeadlineShortener() {}
 

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.query.FollowerStates;
+import io.sealift.coordinator.query.HostVersionStatusResolver;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -8,9 +8,9 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.FollowApi;
-import io.sealift.protocol.api.FollowApi.FollowerState;
-import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.HostReportApi;
+import io.sealift.protocol.api.HostReportApi.FollowerState;
+import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,16 +24,24 @@ import java.util.stream.Collectors;
 
 /** The problems of hosts that follow an image. Guarded by its {@link ProblemMonitor}. */
 final class HostChecks {
-  /** How long a host may lack the latest version before that is a problem. It allows for the host's next poll, the download, and the import into its hypervisor. */
+  /**
+   * How long a host may lack the latest version before that is a problem. It allows for the host's
+   * next poll, the download, and the import into its hypervisor.
+   */
   private static final Duration ALLOWED = Duration.ofHours(1);
 
   /**
-   * When each host was first seen to lack the latest version, in {@code EngineTime}. The map key is the host's journal key plus its version. The map is not saved, so a restart only delays the report.
+   * When each host was first seen to lack the latest version, in {@code EngineTime}. The map key is
+   * the host's journal key plus its version. The map is not saved, so a restart only delays the
+   * report.
    */
   private Map<String, Instant> behindSince = Map.of();
 
-  /** Adds the hosts' problems to {@code found}. Hosts are grouped by kind of problem, account and image name, to keep the list short. */
-  void check(ClusterState state, List<Finding> found) {
+  /**
+   * Adds the hosts' problems to {@code found}. Hosts are grouped by kind of problem, account and
+   * image name, to keep the list short.
+   */
+  void check(ClusterState state, List<ProblemFinding> found) {
     Map<List<Object>, List<FollowingHost>> unknown = new LinkedHashMap<>();
     Map<String, Instant> behind = new HashMap<>();
     Map<List<Object>, List<FollowingHost>> groups = new LinkedHashMap<>();
@@ -44,10 +52,11 @@ final class HostChecks {
           .isEmpty()) {
         continue;
       }
-      FollowerState now = FollowerStates.lastKnownState(state, host);
+      FollowerState now = HostVersionStatusResolver.lastKnownState(state, host);
       RegionId region = host.report().region();
       boolean isAbsent = RegionAbsence.of(state, region).isPresent();
-      // While the site is offline, judge the host as of the moment the site went offline, so that the outage neither starts nor ends a host's problem.
+      // While the site is offline, judge the host as of the moment the site went offline, so that
+      // the outage neither starts nor ends a host's problem.
       Instant time = host.knownUntil(state);
       boolean isLate =
           host.report().error().isPresent() && !(isAbsent && host.heardAt().isAfter(time));
@@ -65,7 +74,8 @@ final class HostChecks {
                 List.of(now == FollowerState.SILENT, host.account(), host.nameId()),
                 any -> new ArrayList<>())
             .add(host);
-      } else if (isAbsent && found.stream().anyMatch(RootCauses.in(region, ProblemCode.NO_AGENT))) {
+      } else if (isAbsent
+          && found.stream().anyMatch(RootCauseAnalysis.in(region, ProblemCode.NO_AGENT))) {
         unknown
             .computeIfAbsent(
                 List.of(region, host.account(), host.nameId()), any -> new ArrayList<>())
@@ -78,16 +88,16 @@ final class HostChecks {
     checkWithdrawn(state, found);
   }
 
-  private static Finding unknown(List<FollowingHost> hosts) {
+  private static ProblemFinding unknown(List<FollowingHost> hosts) {
     FollowingHost first = hosts.get(0);
     RegionId region = first.report().region();
     String subject = "%s/%s/%s".formatted(first.account(), imageOf(first), region);
     String message = "The version of %s on %s is unknown".formatted(imageOf(first), briefly(hosts));
     return forTheirAccount(
-        new Finding(ProblemCode.HOST_UNKNOWN, subject, message)
+        new ProblemFinding(ProblemCode.HOST_UNKNOWN, subject, message)
             .in(region)
             .warning()
-            .causedBy(RootCauses.in(region, ProblemCode.NO_AGENT))
+            .causedBy(RootCauseAnalysis.in(region, ProblemCode.NO_AGENT))
             .wordedBelow(any -> Optional.of(message)),
         hosts);
   }
@@ -100,9 +110,9 @@ final class HostChecks {
    * Reports hosts with a withdrawn version, including the hosts of an absent site. Otherwise a site
    * could hide them by going silent.
    */
-  private static void checkWithdrawn(ClusterState state, List<Finding> found) {
+  private static void checkWithdrawn(ClusterState state, List<ProblemFinding> found) {
     state.all(FollowingHost.class, FollowingHost.KIND).stream()
-        .filter(host -> FollowerStates.hasWithdrawn(state, host))
+        .filter(host -> HostVersionStatusResolver.hasWithdrawn(state, host))
         .filter(
             host ->
                 new ImageVersions(state, host.nameId(), host.account())
@@ -118,20 +128,22 @@ final class HostChecks {
         .forEach(hosts -> found.add(withdrawn(state, hosts)));
   }
 
-  private static Finding withdrawn(ClusterState state, List<FollowingHost> hosts) {
+  private static ProblemFinding withdrawn(ClusterState state, List<FollowingHost> hosts) {
     FollowingHost first = hosts.get(0);
     HostReport report = first.report();
     String image = imageOf(first);
     String message =
         "%s has reported %s:%d, which is withdrawn. New VMs there may still start from it."
             .formatted(who(report, hosts), image, report.version().orElseThrow());
-    var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
+    var gone =
+        new HostReportApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Remedy remedy =
-        report.hasTimer() && FollowerStates.lastKnownState(state, first) != FollowerState.SILENT
+        report.hasTimer()
+                && HostVersionStatusResolver.lastKnownState(state, first) != FollowerState.SILENT
             ? Remedy.of("to see all hosts", "image list", image)
             : gone.remedy("make a pass on the host; or, if it is gone");
     return forTheirAccount(
-        new Finding(
+        new ProblemFinding(
                 ProblemCode.HOST_WITHDRAWN,
                 first.account() + "/" + image,
                 "A withdrawn %s is on %s".formatted(image, briefly(hosts)))
@@ -153,32 +165,36 @@ final class HostChecks {
             hosts.size() > 1 ? " (and %d more)".formatted(hosts.size() - 1) : "");
   }
 
-  private static Finding finding(ClusterState state, List<FollowingHost> hosts) {
+  private static ProblemFinding finding(ClusterState state, List<FollowingHost> hosts) {
     Optional<FollowingHost> lacking =
         hosts.stream()
-            .filter(host -> FollowerStates.lastKnownState(state, host) == FollowerState.BEHIND)
+            .filter(
+                host ->
+                    HostVersionStatusResolver.lastKnownState(state, host) == FollowerState.BEHIND)
             .findFirst();
     FollowingHost first = lacking.orElse(hosts.get(0));
     HostReport report = first.report();
     String image = imageOf(first);
     String who = who(report, hosts);
     String subject = first.account() + "/" + image;
-    var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
-    Finding finding;
-    if (FollowerStates.lastKnownState(state, first) == FollowerState.SILENT) {
+    var gone =
+        new HostReportApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
+    ProblemFinding finding;
+    if (HostVersionStatusResolver.lastKnownState(state, first) == FollowerState.SILENT) {
       String message =
           "%s has not reported on %s for three hours. Check 'sealift image follow' there.";
       finding =
-          new Finding(
+          new ProblemFinding(
                   ProblemCode.HOST_SILENT,
                   subject,
                   "%s has no report from %s".formatted(image, briefly(hosts)))
               .detail(message.formatted(who, image))
-              // Hosts cannot report during an unconfirmed restore, which suspends their access keys.
+              // Hosts cannot report during an unconfirmed restore, which suspends their access
+              // keys.
               .causedBy(
                   Restore.isUnconfirmed(state)
-                      ? RootCauses.any(ProblemCode.RESTORE_UNCONFIRMED)
-                      : RootCauses.NONE)
+                      ? RootCauseAnalysis.any(ProblemCode.RESTORE_UNCONFIRMED)
+                      : RootCauseAnalysis.NONE)
               .remedy(gone.remedy("if the host is gone"));
     } else {
       String message =
@@ -189,7 +205,7 @@ final class HostChecks {
                   image,
                   report.quotedError().orElse("it has not taken it within an hour"));
       finding =
-          new Finding(
+          new ProblemFinding(
                   ProblemCode.HOST_LATE,
                   subject,
                   "%s %s on %s"
@@ -205,15 +221,17 @@ final class HostChecks {
       for (RegionId region :
           hosts.stream().map(host -> host.report().region()).distinct().toList()) {
         finding.causedBy(
-            RootCauses.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
+            RootCauseAnalysis.in(
+                region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
       }
-      // Downgrade to a warning if the hosts report errors but none of them lacks the latest version.
+      // Downgrade to a warning if the hosts report errors but none of them lacks the latest
+      // version.
       finding = lacking.isPresent() ? finding : finding.warning();
     }
     return forTheirAccount(finding, hosts);
   }
 
-  private static Finding forTheirAccount(Finding finding, List<FollowingHost> hosts) {
+  private static ProblemFinding forTheirAccount(ProblemFinding finding, List<FollowingHost> hosts) {
     FollowingHost first = hosts.get(0);
     ImageNameId nameId = first.nameId();
     String image = imageOf(first);

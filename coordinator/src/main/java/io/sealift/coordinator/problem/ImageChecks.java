@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClosed) {
   private static final int MOST_NAMED = 10;
 
-  void checkRegion(RegionJson shown, List<Finding> found) {
+  void checkRegion(RegionJson shown, List<ProblemFinding> found) {
     RegionId region = shown.region();
     state.health().damaged(region).stream()
         .flatMap(id -> state.snapshot(id).stream())
@@ -50,10 +50,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     }
   }
 
-  private Finding damaged(RegionId region, AccountId owner, List<Snapshot> disks) {
+  private ProblemFinding damaged(RegionId region, AccountId owner, List<Snapshot> disks) {
     List<Image> images = state.images().ownedBy(owner::equals, region, ImageStatus.DAMAGED);
     String what = Plurals.of(disks.size(), "damaged disk");
-    Finding finding = owned(ProblemCode.DISKS_DAMAGED, region, owner, what, images);
+    ProblemFinding finding = owned(ProblemCode.DISKS_DAMAGED, region, owner, what, images);
     disks.forEach(disk -> disk.damage().ifPresent(damage -> finding.since(damage.since())));
     if (!images.isEmpty()) {
       finding.remedy(repair("to repair an image, or to see why that fails", images.get(0)));
@@ -63,8 +63,11 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     return isBeingRepaired ? finding.warning() : finding;
   }
 
-  /** Reports regions from which readers got bytes that do not match the digest, with one problem per region and image owner. */
-  void faultySources(List<Finding> found) {
+  /**
+   * Reports regions from which readers got bytes that do not match the digest, with one problem per
+   * region and image owner.
+   */
+  void faultySources(List<ProblemFinding> found) {
     Map<String, List<DigestMismatch>> groups = new TreeMap<>();
     for (DigestMismatch report : state.all(DigestMismatch.class, DigestMismatch.KIND)) {
       state
@@ -75,7 +78,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     groups.values().forEach(reports -> found.add(faulty(reports)));
   }
 
-  private Finding faulty(List<DigestMismatch> reports) {
+  private ProblemFinding faulty(List<DigestMismatch> reports) {
     List<Snapshot> disks =
         reports.stream()
             .map(DigestMismatch::snapshotId)
@@ -90,7 +93,8 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
             .distinct()
             .flatMap(id -> state.image(id).stream())
             .toList();
-    // Name reporters from other accounts only by account, so that the image's owner does not learn their access keys.
+    // Name reporters from other accounts only by account, so that the image's owner does not learn
+    // their access keys.
     List<String> reporters =
         reports.stream()
             .map(DigestMismatch::reporter)
@@ -100,7 +104,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     String what =
         "%s from which %s got wrong bytes"
             .formatted(Plurals.of(disks.size(), "disk"), some(reporters.stream()));
-    Finding finding = owned(ProblemCode.SOURCE_FAULTY, region, owner, what, images);
+    ProblemFinding finding = owned(ProblemCode.SOURCE_FAULTY, region, owner, what, images);
     reports.forEach(report -> finding.since(report.since()));
     if (!images.isEmpty()) {
       finding.remedy(
@@ -112,7 +116,9 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
               "--region",
               region));
     }
-    // Only warn if the disks are already marked as damaged, which is reported separately, or if only other accounts have reported wrong bytes, because they must not be able to raise an alarm.
+    // Only warn if the disks are already marked as damaged, which is reported separately, or if
+    // only other accounts have reported wrong bytes, because they must not be able to raise an
+    // alarm.
     boolean needsPerson =
         disks.stream().anyMatch(disk -> disk.status() == Snapshot.Status.AVAILABLE)
             && reports.stream().anyMatch(report -> report.reporter().account().equals(owner));
@@ -142,7 +148,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
                         && other.status() == ImageStatus.AVAILABLE);
   }
 
-  private Finding lost(RegionId region, AccountId owner, List<Image> images) {
+  private ProblemFinding lost(RegionId region, AccountId owner, List<Image> images) {
     String what = Plurals.of(images.size(), "lost image");
     Image first = images.get(0);
     return owned(ProblemCode.IMAGES_LOST, region, owner, what, images).remedy(remedyFor(first));
@@ -174,7 +180,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     return Remedy.of(purpose, "image repair", image.version(), "--region", image.region());
   }
 
-  private Optional<Finding> unprotected(RegionId region, AccountId owner) {
+  private Optional<ProblemFinding> unprotected(RegionId region, AccountId owner) {
     long disks = state.protection().unprotectedSnapshots(region, owner::equals);
     if (disks == 0) {
       return Optional.empty();
@@ -204,7 +210,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
    * Creates a finding for the images' owner. Scoped keys do not see it, because the images may be
    * outside their scope.
    */
-  private static Finding owned(
+  private static ProblemFinding owned(
       ProblemCode code, RegionId region, AccountId owner, String what, List<Image> images) {
     String names =
         some(images.stream().map(image -> "%s (%s)".formatted(image.version(), image.imageId())));
@@ -218,7 +224,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
           case IMAGES_LOST -> " has lost images";
           default -> " has images outside Vault";
         };
-    return new Finding(code, owner + "/" + region, region + headline)
+    return new ProblemFinding(code, owner + "/" + region, region + headline)
         .detail(message)
         .in(region)
         .ownedBy(owner, Optional.empty())

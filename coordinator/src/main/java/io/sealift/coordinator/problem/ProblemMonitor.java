@@ -1,9 +1,9 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.certificate.ClusterCertificates;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.IncrementalRuleScanner;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -28,12 +28,12 @@ public final class ProblemMonitor implements AutoCloseable {
   /** The period of the background checks, and so the precision of a problem's start time. */
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private final ClusterView view;
+  private final ClusterStateReplica view;
   private final RegionReader regions;
   private final CatalogPolicy policy;
   private final LocalComponents own;
   private final InstantSource clock;
-  private final IncrementalRuleScanner<List<Finding>> rules = new IncrementalRuleScanner<>();
+  private final IncrementalRuleScanner<List<ProblemFinding>> rules = new IncrementalRuleScanner<>();
   private final HostChecks hosts = new HostChecks();
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final BackgroundScheduler timer = new BackgroundScheduler("problems");
@@ -43,7 +43,7 @@ public final class ProblemMonitor implements AutoCloseable {
       ClusterCertificates certificates, ClusterBackups backups, CoordinatorHealth health) {}
 
   public ProblemMonitor(
-      ClusterView view,
+      ClusterStateReplica view,
       RegionReader regions,
       CatalogPolicy policy,
       LocalComponents own,
@@ -66,22 +66,26 @@ public final class ProblemMonitor implements AutoCloseable {
     timer.repeat(INTERVAL, INTERVAL, round);
   }
 
-  /** Returns the problems that the caller may see. Problems that need manual action come before warnings. */
-  public synchronized List<Problem> seenBy(Identity caller) {
-    List<Finding> visible = check().stream().filter(finding -> finding.isShownTo(caller)).toList();
-    return RootCauses.fold(visible, caller).stream()
+  /**
+   * Returns the problems that the caller may see. Problems that need manual action come before
+   * warnings.
+   */
+  public synchronized List<Problem> seenBy(CallerIdentity caller) {
+    List<ProblemFinding> visible =
+        check().stream().filter(finding -> finding.isShownTo(caller)).toList();
+    return RootCauseAnalysis.fold(visible, caller).stream()
         .sorted(Comparator.comparing(problem -> !problem.needsPerson()))
         .toList();
   }
 
   /** Returns the problems of all accounts, without the details for administrators. */
   public synchronized List<Problem> all() {
-    return RootCauses.fold(check(), Identity.NOBODY);
+    return RootCauseAnalysis.fold(check(), CallerIdentity.NOBODY);
   }
 
-  private synchronized List<Finding> check() {
+  private synchronized List<ProblemFinding> check() {
     Instant now = clock.instant();
-    List<Finding> found = new ArrayList<>();
+    List<ProblemFinding> found = new ArrayList<>();
     view.visit(
         state -> {
           List<RegionJson> all = regions.withoutTargets(state, now);
@@ -98,7 +102,7 @@ public final class ProblemMonitor implements AutoCloseable {
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
           rules
-              .next(state, new RuleChecks(state, regions.agents(), policy, now)::check)
+              .next(state, new ReplicationRuleChecks(state, regions.agents(), policy, now)::check)
               .forEach(found::addAll);
           hosts.check(state, found);
           ReleaseSkewChecks.check(state, all, regions.agents(now), found);
@@ -116,7 +120,7 @@ public final class ProblemMonitor implements AutoCloseable {
     own.health().check(now, found);
     Map<String, Instant> before = Map.copyOf(firstSeen);
     firstSeen.clear();
-    for (Finding finding : found) {
+    for (ProblemFinding finding : found) {
       finding.since(now).since(before.getOrDefault(finding.identity(), now));
       firstSeen.put(finding.identity(), finding.since());
     }

@@ -26,16 +26,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The problems of a region's agents, store and keys. They are visible to every caller that may use the region. */
+/**
+ * The problems of a region's agents, store and keys. They are visible to every caller that may use
+ * the region.
+ */
 record RegionChecks(
-    ClusterState state, RegionJson region, boolean isAtHeadOffice, List<Finding> found) {
+    ClusterState state, RegionJson region, boolean isAtHeadOffice, List<ProblemFinding> found) {
   /** A store is nearly full below this free fraction, as in the alert SealiftStoreNearlyFull. */
   private static final double NEARLY_FULL = 0.1;
 
   /** Extra advice for trial clusters, which have no command that starts a single agent. */
   private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
 
-  /** The grace period before a site with an outdated view is reported as behind. Changes normally reach a connected site sooner. */
+  /**
+   * The grace period before a site with an outdated view is reported as behind. Changes normally
+   * reach a connected site sooner.
+   */
   private static final Duration PROPAGATION = Duration.ofSeconds(10);
 
   void run(LiveAgents agents, Instant now) {
@@ -47,7 +53,8 @@ record RegionChecks(
       agents.needsUpgrade(region.region(), now).ifPresentOrElse(this::tooNew, this::noAgent);
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
-    // Also count the site as behind while a request to disable one of its keys is pending. The view shows such a change only after the site has updated its key ring.
+    // Also count the site as behind while a request to disable one of its keys is pending. The view
+    // shows such a change only after the site has updated its key ring.
     Optional<ViewSyncTracker.SiteLag> lag =
         Stream.concat(
                 agents.views().behind(region.region(), now).stream(),
@@ -102,21 +109,21 @@ record RegionChecks(
                     + " reach its hosts.")
                 .formatted(behind.reason()))
         .causedBy(
-            RootCauses.in(
+            RootCauseAnalysis.in(
                     region.region(),
                     ProblemCode.NO_AGENT,
                     ProblemCode.SITE_CANNOT_WRITE,
                     ProblemCode.PROGRAM_TOO_NEW,
                     ProblemCode.STORE_UNKNOWN)
-                .or(Finding::cutsOffAll)
+                .or(ProblemFinding::cutsOffAll)
                 .or(
                     Restore.isUnconfirmed(state)
-                        ? RootCauses.any(ProblemCode.RESTORE_UNCONFIRMED)
-                        : RootCauses.NONE)
+                        ? RootCauseAnalysis.any(ProblemCode.RESTORE_UNCONFIRMED)
+                        : RootCauseAnalysis.NONE)
                 .or(
                     Restore.awaitsComparison(state, region.region())
-                        ? RootCauses.any(ProblemCode.RESTORE_COMPARING)
-                        : RootCauses.NONE))
+                        ? RootCauseAnalysis.any(ProblemCode.RESTORE_COMPARING)
+                        : RootCauseAnalysis.NONE))
         .wordedBelow(
             cause ->
                 region.agents() == 0
@@ -154,7 +161,7 @@ record RegionChecks(
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
       return;
     }
-    Finding finding =
+    ProblemFinding finding =
         add(ProblemCode.NO_AGENT, "%s is offline")
             .detail("If only its link is down, its hosts still read.")
             .causedBy(cause -> cause.cutsOff(id))
@@ -215,8 +222,8 @@ record RegionChecks(
           .causedBy(
               unwritable
                   .filter(problem -> problem.target() == WriteProblem.Target.STORE)
-                  .map(any -> RootCauses.in(region.region(), ProblemCode.SITE_CANNOT_WRITE))
-                  .orElse(RootCauses.NONE))
+                  .map(any -> RootCauseAnalysis.in(region.region(), ProblemCode.SITE_CANNOT_WRITE))
+                  .orElse(RootCauseAnalysis.NONE))
           .warning();
     }
   }
@@ -235,7 +242,7 @@ record RegionChecks(
     }
     KeyRingCondition ring = KeyRingRecord.of(state, region.region()).condition();
     if (ring == KeyRingCondition.MISSING) {
-      Finding finding =
+      ProblemFinding finding =
           add(ProblemCode.KEY_RING_MISSING, "The key ring of %s is unusable")
               .detail(
                   "It is missing or does not open, so the region's images cannot be used."
@@ -255,16 +262,19 @@ record RegionChecks(
   }
 
   /** Adds a finding for this region. The message has one {@code %s}, for the region's name. */
-  private Finding add(ProblemCode code, String message) {
-    Finding finding =
-        new Finding(code, region.region(), message.formatted(region.region()))
+  private ProblemFinding add(ProblemCode code, String message) {
+    ProblemFinding finding =
+        new ProblemFinding(code, region.region(), message.formatted(region.region()))
             .in(region.region())
             .shownTo(caller -> caller.covers(region.region()));
     found.add(finding);
     return finding;
   }
 
-  /** Suggests how to restore the region's key ring: directly if the region runs at the head office, and otherwise by joining again, because the recovery key must never reach a remote site. */
+  /**
+   * Suggests how to restore the region's key ring: directly if the region runs at the head office,
+   * and otherwise by joining again, because the recovery key must never reach a remote site.
+   */
   private Remedy restore() {
     return isAtHeadOffice
         ? Remedy.restore("to restore it on the head office's machine")

@@ -7,7 +7,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.Plurals;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.AgentJson;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ProgramJson;
 import io.sealift.protocol.api.ProgramJson.ProgramAge;
 import io.sealift.protocol.api.RegionJson;
@@ -28,7 +28,10 @@ final class ReleaseSkewChecks {
   private ReleaseSkewChecks() {}
 
   static void check(
-      ClusterState state, List<RegionJson> regions, List<AgentJson> agents, List<Finding> found) {
+      ClusterState state,
+      List<RegionJson> regions,
+      List<AgentJson> agents,
+      List<ProblemFinding> found) {
     List<String> old =
         regions.stream()
             .flatMap(site -> named("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
@@ -66,7 +69,8 @@ final class ReleaseSkewChecks {
             .toList();
     if (!newer.isEmpty()) {
       found.add(
-          new Finding(ProblemCode.PROGRAM_TOO_NEW, "cluster", "The head office needs an upgrade")
+          new ProblemFinding(
+                  ProblemCode.PROGRAM_TOO_NEW, "cluster", "The head office needs an upgrade")
               .warning()
               .detail(
                   "It has Sealift %s, but %s. New features wait until you upgrade the head office."
@@ -74,7 +78,7 @@ final class ReleaseSkewChecks {
     }
   }
 
-  private static Finding oldHosts(AccountId account, List<FollowingHost> hosts) {
+  private static ProblemFinding oldHosts(AccountId account, List<FollowingHost> hosts) {
     List<String> names =
         hosts.stream().flatMap(host -> named(host, ProgramAge.TOO_OLD)).distinct().toList();
     return tooOld(account + "/hosts", "host", names)
@@ -90,8 +94,8 @@ final class ReleaseSkewChecks {
                                     && caller.covers(host.report().region())));
   }
 
-  private static Finding tooOld(String subject, String kind, List<String> machines) {
-    return new Finding(
+  private static ProblemFinding tooOld(String subject, String kind, List<String> machines) {
+    return new ProblemFinding(
             ProblemCode.PROGRAM_TOO_OLD,
             subject,
             "Sealift is too old on " + Plurals.of(machines.size(), kind))
@@ -101,7 +105,7 @@ final class ReleaseSkewChecks {
   }
 
   private static Stream<String> named(FollowingHost host, ProgramAge age) {
-    FollowApi.HostReport report = host.report();
+    HostReportApi.HostReport report = host.report();
     return named(
         "host " + report.host() + " in " + report.region(),
         report.program().map(ProgramJson::of),

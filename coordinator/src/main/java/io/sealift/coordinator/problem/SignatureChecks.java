@@ -12,8 +12,11 @@ import java.util.stream.Collectors;
 final class SignatureChecks {
   private SignatureChecks() {}
 
-  /** Returns the most urgent signature problem among the versions of an image name. The name must have a replication rule. */
-  static Optional<Finding> of(ImageVersions named) {
+  /**
+   * Returns the most urgent signature problem among the versions of an image name. The name must
+   * have a replication rule.
+   */
+  static Optional<ProblemFinding> of(ImageVersions named) {
     ImageNameId id = named.id();
     return refused(named)
         .or(() -> latest(named))
@@ -33,7 +36,7 @@ final class SignatureChecks {
    * its access key is stolen. So releasing a later version does not end this problem, but disabling
    * that access key does.
    */
-  private static Optional<Finding> refused(ImageVersions named) {
+  private static Optional<ProblemFinding> refused(ImageVersions named) {
     List<Version> unsigned =
         named
             .newestFirst()
@@ -44,7 +47,8 @@ final class SignatureChecks {
       return Optional.empty();
     }
     Version newest = unsigned.get(0);
-    // Detect a re-import of an older version's content. It may be a downgrade attack, so the owner must not be advised to sign it.
+    // Detect a re-import of an older version's content. It may be a downgrade attack, so the owner
+    // must not be advised to sign it.
     Optional<Version> repeated =
         named.equalTo(newest).stream()
             .filter(
@@ -77,21 +81,23 @@ final class SignatureChecks {
       remedy = signing("delete it; or, if it is yours", newest);
     }
     return Optional.of(
-        new Finding(ProblemCode.VERSION_UNSIGNED, named.id(), newest.id() + " is unsigned")
+        new ProblemFinding(ProblemCode.VERSION_UNSIGNED, named.id(), newest.id() + " is unsigned")
             .detail(message)
             .remedy(remedy));
   }
 
   /**
-   * Reports an unsigned latest version. This happens if the version was released before its replication rule got its current trusted keys.
+   * Reports an unsigned latest version. This happens if the version was released before its
+   * replication rule got its current trusted keys.
    */
-  private static Optional<Finding> latest(ImageVersions named) {
+  private static Optional<ProblemFinding> latest(ImageVersions named) {
     return named
         .latest()
         .filter(named::lacksSignature)
         .map(
             version ->
-                new Finding(ProblemCode.VERSION_UNSIGNED, named.id(), version.id() + " is unsigned")
+                new ProblemFinding(
+                        ProblemCode.VERSION_UNSIGNED, named.id(), version.id() + " is unsigned")
                     .detail(
                         "%s is the latest version, but no key of its rule has signed it. Hosts that trust only these keys refuse it."
                             .formatted(version.id()))

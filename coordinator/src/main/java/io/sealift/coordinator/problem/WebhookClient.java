@@ -31,19 +31,31 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Encrypts webhook URLs for the journal, and posts messages to them. The URLs are secrets, so no other class decrypts them. Thread-safe. */
+/**
+ * Encrypts webhook URLs for the journal, and posts messages to them. The URLs are secrets, so no
+ * other class decrypts them. Thread-safe.
+ */
 public record WebhookClient(SecretSealer sealer, IdSource ids) {
-  /** The timeout of a delivery. It must be shorter than the command line's request timeout, so that a test of a webhook can report the failure. */
+  /**
+   * The timeout of a delivery. It must be shorter than the command line's request timeout, so that
+   * a test of a webhook can report the failure.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private static final int MOST_EVENTS = 10;
 
-  /** The maximum number of follow-on problems listed in one event. Events must be small, because the journal stores a webhook's whole queue as one record. */
+  /**
+   * The maximum number of follow-on problems listed in one event. Events must be small, because the
+   * journal stores a webhook's whole queue as one record.
+   */
   private static final int MOST_CONSEQUENCES = 3;
 
   private static final int MAX_ANSWER_BYTES = 1 << 20;
 
-  /** The accepted webhook URLs. A {@code user:password@} part is refused, because the HTTP client would silently drop it. */
+  /**
+   * The accepted webhook URLs. A {@code user:password@} part is refused, because the HTTP client
+   * would silently drop it.
+   */
   private static final Pattern URL =
       Pattern.compile("(https?://[^/?#@]{1,255})([/?][!-~]{0,2000})?");
 
@@ -125,13 +137,15 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     String lines =
         events.stream().limit(MOST_EVENTS).map(WebhookClient::line).collect(joining("\n"));
     int more = events.size() - MOST_EVENTS;
-    // Escape chat markup, so that untrusted names cannot @-mention people or create disguised links.
+    // Escape chat markup, so that untrusted names cannot @-mention people or create disguised
+    // links.
     return lines.replace("&", "&amp;").replace("<", "&lt;").replaceAll("[@\\]]", "$0\u200b")
         + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
   }
 
   /**
-   * Formats the message for a new problem: its headline, followed by the problems that it causes or, if there are none, by its details.
+   * Formats the message for a new problem: its headline, followed by the problems that it causes
+   * or, if there are none, by its details.
    */
   private static String began(Problem problem) {
     Stream<String> more =

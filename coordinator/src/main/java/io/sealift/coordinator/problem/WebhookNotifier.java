@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Queues the starts and ends of problems for each webhook, and delivers the queues. It delivers events before it saves the queues to the journal, because it must also report that Kafka is down. Confined to one thread.
+ * Queues the starts and ends of problems for each webhook, and delivers the queues. It delivers
+ * events before it saves the queues to the journal, because it must also report that Kafka is down.
+ * Confined to one thread.
  */
 public final class WebhookNotifier {
   private static final Duration LASTING = Duration.ofMinutes(5);
@@ -55,7 +57,8 @@ public final class WebhookNotifier {
   }
 
   /**
-   * Queues an event for each problem that began or ended, and posts the pending events. Blocks until the webhooks respond or time out.
+   * Queues an event for each problem that began or ended, and posts the pending events. Blocks
+   * until the webhooks respond or time out.
    *
    * @param hooks empty if this coordinator must not send
    * @param steady the monotonic time, for measuring delays; {@code now} only dates the events
@@ -88,7 +91,8 @@ public final class WebhookNotifier {
   }
 
   private void observe(List<Problem> problems, Instant steady) {
-    // For a while after a restart or an outage, announce no problem as ended, because it may just not have been detected again yet.
+    // For a while after a restart or an outage, announce no problem as ended, because it may just
+    // not have been detected again yet.
     if (lastRound.equals(Instant.MIN) || problems.stream().anyMatch(CoordinatorHealth::blinds)) {
       noEndBefore = steady.plus(LASTING);
     }
@@ -99,7 +103,8 @@ public final class WebhookNotifier {
       boolean flaps = old.flaps() || (!goesOn && old.hasLasted());
       sightings.put(key, new ProblemOccurrence(goesOn ? old.first() : steady, steady, flaps));
     }
-    // A problem that is listed under its root cause has not ended. Reset its start time, so that it is announced separately only if it outlasts that cause by LASTING.
+    // A problem that is listed under its root cause has not ended. Reset its start time, so that it
+    // is announced separately only if it outlasts that cause by LASTING.
     problems.stream()
         .flatMap(problem -> problem.consequences().stream())
         .map(one -> one.code() + " " + one.subject())

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of one attempt, as a time series of the byte counts that it has reported. The result does not
- * depend on the order of the reports, nor on duplicates. Not thread-safe.
+ * The progress of one attempt, as a time series of the byte counts that it has reported. The result
+ * does not depend on the order of the reports, nor on duplicates. Not thread-safe.
  */
 final class AttemptProgress {
   /** How long an attempt counts as running after a report. */
@@ -40,7 +40,8 @@ final class AttemptProgress {
       bytesBySecond.put(second, bytesDone);
       bytesBySecond.tailMap(second, false).values().removeIf(later -> later <= bytesDone);
     }
-    // Drop samples older than the rate estimator's window, except two, from which the last rate can still be computed.
+    // Drop samples older than the rate estimator's window, except two, from which the last rate can
+    // still be computed.
     while (bytesBySecond.headMap(lastSecond - EtaEstimator.WINDOW_SECONDS).size() > 2) {
       bytesBySecond.pollFirstEntry();
       hasForgotten = true;
@@ -48,7 +49,10 @@ final class AttemptProgress {
     return more;
   }
 
-  /** Returns the epoch second in which the byte count last grew, or the second before {@code at} if there is no report yet. */
+  /**
+   * Returns the epoch second in which the byte count last grew, or the second before {@code at} if
+   * there is no report yet.
+   */
   long lastGain(Instant at) {
     return bytesBySecond.isEmpty() ? at.getEpochSecond() - 1 : bytesBySecond.lastKey();
   }
@@ -62,7 +66,8 @@ final class AttemptProgress {
   }
 
   /**
-   * Records that the attempt has reported how long each stage of the copy took. Returns whether it is the first time.
+   * Records that the attempt has reported how long each stage of the copy took. Returns whether it
+   * is the first time.
    */
   boolean tellsTimes() {
     boolean first = !hasToldTimes;
@@ -97,7 +102,8 @@ final class AttemptProgress {
       }
       since = entry.getKey();
     }
-    // Agents report only whole blocks. So extrapolate a slow attempt's last rate until its next block is due.
+    // Agents report only whole blocks. So extrapolate a slow attempt's last rate until its next
+    // block is due.
     Map.@Nullable Entry<Long, Long> before = bytesBySecond.lowerEntry(since);
     if (before != null && !hasEnded) {
       long step = since - before.getKey();

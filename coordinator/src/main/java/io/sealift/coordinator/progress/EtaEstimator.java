@@ -21,7 +21,10 @@ public final class EtaEstimator {
     this.now = now.getEpochSecond();
   }
 
-  /** Records transferred bytes, spread evenly over the epoch seconds after {@code from} up to {@code to}. */
+  /**
+   * Records transferred bytes, spread evenly over the epoch seconds after {@code from} up to {@code
+   * to}.
+   */
   public void gained(long bytes, long from, long to) {
     double each = (double) bytes / Math.max(1, to - from);
     for (long second = Math.max(from + 1, now - WINDOW_SECONDS + 1); second <= to; second++) {
@@ -32,7 +35,10 @@ public final class EtaEstimator {
     }
   }
 
-  /** Records progress that is not reported yet, at an assumed rate between the epoch seconds {@code from} and {@code to}. Seconds in the future are left out. */
+  /**
+   * Records progress that is not reported yet, at an assumed rate between the epoch seconds {@code
+   * from} and {@code to}. Seconds in the future are left out.
+   */
   void expected(double bytesPerSecond, long from, long to) {
     long end = Math.min(to, now);
     gained(Math.round(bytesPerSecond * (end - from)), from, end);

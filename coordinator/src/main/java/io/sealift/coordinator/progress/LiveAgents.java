@@ -3,7 +3,7 @@ package io.sealift.coordinator.progress;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** The agents that were heard recently, and which of them should answer a roll call. */
 public final class LiveAgents extends AgentRegistry {
   /**
-   * How long a region must be silent to count as offline. It is longer than a restart of an agent or of this coordinator.
+   * How long a region must be silent to count as offline. It is longer than a restart of an agent
+   * or of this coordinator.
    */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
@@ -64,25 +65,29 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   /**
-   * Decides a machine's request to use an agent id: grants an unused id, refuses an id that another machine uses, or returns empty if that is not known yet. This needs no journal, because all coordinators read the region's messages in the same order.
+   * Decides a machine's request to use an agent id: grants an unused id, refuses an id that another
+   * machine uses, or returns empty if that is not known yet. This needs no journal, because all
+   * coordinators read the region's messages in the same order.
    */
   public synchronized Optional<ClaimAnswered> answer(IdClaimed claim, Instant at) {
     Map<String, Claim> known = claims.computeIfAbsent(claim.region(), any -> new HashMap<>());
     known.values().removeIf(other -> !other.isRecent(at));
     Claim last = known.getOrDefault(claim.machine(), new Claim(claim, at, false));
     known.remove(claim.machine());
-    AgentName name = new AgentName(claim.region(), claim.agentId());
+    QualifiedAgentId name = new QualifiedAgentId(claim.region(), claim.agentId());
     boolean isTaken =
         isAlive(name, at)
             || known.values().stream()
                 .anyMatch(
                     other -> other.isGranted && other.message.agentId().equals(name.agentId()));
-    // Never grant the id to a machine that was already refused as a clone. The original machine has the newer store, and may only be disconnected.
+    // Never grant the id to a machine that was already refused as a clone. The original machine has
+    // the newer store, and may only be disconnected.
     boolean isGranted = !isTaken && claim.heldAt().isEmpty();
     if (known.size() < MOST_OF_REGION) {
       known.put(claim.machine(), new Claim(claim, at, isGranted));
     }
-    // Refuse only if the id's holder has sent a heartbeat since this machine's previous request, because a killed agent still looks alive for some seconds.
+    // Refuse only if the id's holder has sent a heartbeat since this machine's previous request,
+    // because a killed agent still looks alive for some seconds.
     Optional<Endpoint> heldAt =
         find(name)
             .filter(heard -> isTaken && heard.at().isAfter(last.at))
@@ -94,7 +99,9 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   /**
-   * Returns the regions that need a roll call now. A lost roll call is repeated after the agent's next heartbeat. Every coordinator sends its own roll calls, because each must know which agents do not answer.
+   * Returns the regions that need a roll call now. A lost roll call is repeated after the agent's
+   * next heartbeat. Every coordinator sends its own roll calls, because each must know which agents
+   * do not answer.
    */
   public List<RegionId> dueRollCalls(ClusterState state, Instant now) {
     List<CopyTask> tasks = state.tasks().publishedSince(Instant.MIN);
@@ -123,7 +130,10 @@ public final class LiveAgents extends AgentRegistry {
         || of(region).stream().anyMatch(it -> it.at().isBefore(owned) && it.isAlive(now));
   }
 
-  /** Returns the recent request of a cloned machine that keeps asking for an agent id which another machine uses, if the region has such a clone. */
+  /**
+   * Returns the recent request of a cloned machine that keeps asking for an agent id which another
+   * machine uses, if the region has such a clone.
+   */
   public synchronized Optional<IdClaimed> cloneIn(RegionId region, Instant now) {
     return claims.getOrDefault(region, Map.of()).values().stream()
         .filter(claim -> claim.isRecent(now) && claim.message.heldAt().isPresent())
@@ -137,25 +147,32 @@ public final class LiveAgents extends AgentRegistry {
     return last != null && last.plus(ABSENCE).isBefore(now) && !isAlive(region, now);
   }
 
-  /** Returns when an agent of the region last sent a heartbeat, or empty if none has since this coordinator started. */
+  /**
+   * Returns when an agent of the region last sent a heartbeat, or empty if none has since this
+   * coordinator started.
+   */
   public synchronized Optional<Instant> lastHeard(RegionId region) {
     return Optional.ofNullable(lastHeard.get(region));
   }
 
-  /** Applies a region's record from the journal, so that the agents of a removed region or a replaced machine are forgotten. Must be called for every such record. */
+  /**
+   * Applies a region's record from the journal, so that the agents of a removed region or a
+   * replaced machine are forgotten. Must be called for every such record.
+   */
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {
       removed(region.region());
       diagnoses.forget(region.region());
     } else if (region.replacedAt().isPresent()) {
-      // Cap the time of the machine's replacement at now, because it may come from a clock that was ahead.
+      // Cap the time of the machine's replacement at now, because it may come from a clock that was
+      // ahead.
       replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));
     } else {
       added(region.region(), now);
     }
   }
 
-  public boolean isAlive(AgentName agent, Instant now) {
+  public boolean isAlive(QualifiedAgentId agent, Instant now) {
     return find(agent).filter(heard -> heard.isAlive(now)).isPresent();
   }
 
@@ -196,7 +213,10 @@ public final class LiveAgents extends AgentRegistry {
                 .thenComparing(AgentRegistered::agentId, Comparator.reverseOrder()));
   }
 
-  /** Returns the reason if every live agent of the region has a failing store or key service. Empty if one agent works, or if none is alive. */
+  /**
+   * Returns the reason if every live agent of the region has a failing store or key service. Empty
+   * if one agent works, or if none is alive.
+   */
   public Optional<String> outage(RegionId region, Instant now) {
     List<Optional<String>> problems =
         aliveIn(region, now).stream().map(LiveAgents::problem).toList();

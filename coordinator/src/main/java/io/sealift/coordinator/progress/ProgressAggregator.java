@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calculates the progress of each target. For finished segments, only the journal counts. For
  * unfinished segments, the reports of running attempts are added: each segment once, and never more
- * than its size. The displayed progress never decreases, unless the target is retried. The result does not depend on
- * the order of the messages. Does no I/O. Thread-safe.
+ * than its size. The displayed progress never decreases, unless the target is retried. The result
+ * does not depend on the order of the messages. Does no I/O. Thread-safe.
  */
 public final class ProgressAggregator {
   private static final Duration SILENCE = Duration.ofMinutes(2);
@@ -43,7 +43,8 @@ public final class ProgressAggregator {
   private static final Duration UPLOAD_CLOSED = Duration.ofSeconds(15);
 
   /**
-   * An upload counts as abandoned after this time without progress, even if its connection still looks open, as it does after a network outage. The time allows for one block on a slow link.
+   * An upload counts as abandoned after this time without progress, even if its connection still
+   * looks open, as it does after a network outage. The time allows for one block on a slow link.
    */
   private static final Duration UPLOAD_STUCK = Duration.ofMinutes(1);
 
@@ -78,7 +79,8 @@ public final class ProgressAggregator {
 
   private void note(RunningAttempt report, Optional<SegmentSealed> end, Instant at) {
     TargetId id = new TargetId(report.head().jobId(), report.head().region());
-    // Limit the attempts tracked per region. Otherwise a hostile region could fill the memory with invented attempts between two calls of sweep().
+    // Limit the attempts tracked per region. Otherwise a hostile region could fill the memory with
+    // invented attempts between two calls of sweep().
     boolean isKnown =
         entries.containsKey(id) && entries.get(id).tracks.containsKey(report.attempt());
     if (!isKnown && tracked.merge(id.region(), 1, Integer::sum) > MAX_TRACKS_PER_REGION) {
@@ -150,7 +152,8 @@ public final class ProgressAggregator {
   public synchronized TargetProgress of(ClusterState state, TargetCopy target, Instant now) {
     long journaled = journaledBytes(state, target);
     if (target.state() instanceof TargetState.Available) {
-      // For a finished import, show the bytes actually stored as the total, because the amount of data on its disks is known only at the end.
+      // For a finished import, show the bytes actually stored as the total, because the amount of
+      // data on its disks is known only at the end.
       long total = target.imported() && journaled > 0 ? journaled : target.bytesTotal();
       return new TargetProgress(100, total, total, Optional.empty(), Optional.empty());
     }
@@ -159,7 +162,8 @@ public final class ProgressAggregator {
     Map<TaskId, Long> mostBytes = mostBytes(entry);
     boolean hasEnded = target.state().isEnd();
     long bytes = hasEnded ? journaled : bytesDone(state, target, entry, mostBytes);
-    // Never show less progress than before, even if the journal records fewer bytes for an ended target than this coordinator has already shown.
+    // Never show less progress than before, even if the journal records fewer bytes for an ended
+    // target than this coordinator has already shown.
     if (bytes > 0 && !hasEnded) {
       entry = entries.computeIfAbsent(target.id(), key -> new Entry());
       bytes = shown(entry, target.round(), bytes);
@@ -261,7 +265,8 @@ public final class ProgressAggregator {
   }
 
   /**
-   * Returns the highest byte count of each task's current attempts. Ignores attempts that a later one has replaced, because their bytes are sent again.
+   * Returns the highest byte count of each task's current attempts. Ignores attempts that a later
+   * one has replaced, because their bytes are sent again.
    */
   private static Map<TaskId, Long> livingBytes(Entry entry) {
     Map<TaskId, Long> lastReport = new HashMap<>();
@@ -302,14 +307,16 @@ public final class ProgressAggregator {
   }
 
   private void keep(TargetId id, TargetStatistics trace) {
-    // Keep the statistics saved when the target ended. Late reports must not replace them with nearly empty ones.
+    // Keep the statistics saved when the target ended. Late reports must not replace them with
+    // nearly empty ones.
     ended.putIfAbsent(id, trace);
     if (ended.size() > MAX_ENDED) {
       ended.remove(ended.keySet().iterator().next());
     }
   }
 
-  // Whether a silent attempt can be forgotten. It is kept while its task exists, because the bytes of a paused task still count as progress.
+  // Whether a silent attempt can be forgotten. It is kept while its task exists, because the bytes
+  // of a paused task still count as progress.
   private static boolean isOver(
       ClusterState state, Optional<TargetCopy> target, AttemptProgress track, Instant before) {
     return track.isSilentSince(before)

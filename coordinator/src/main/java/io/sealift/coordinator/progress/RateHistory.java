@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The throughput history of a copy: the bytes transferred in each time step since its start. A step takes one second at first. Its
- * length doubles whenever there would be more than {@value #MOST_STEPS} steps. Not thread-safe.
+ * The throughput history of a copy: the bytes transferred in each time step since its start. A step
+ * takes one second at first. Its length doubles whenever there would be more than {@value
+ * #MOST_STEPS} steps. Not thread-safe.
  */
 final class RateHistory {
   static final int MOST_STEPS = 240;
@@ -15,7 +16,10 @@ final class RateHistory {
   private long since;
   private long stepSeconds = 1;
 
-  /** Adds bytes to the time bucket that contains this epoch second. A second before the start of the history goes into the first bucket. */
+  /**
+   * Adds bytes to the time bucket that contains this epoch second. A second before the start of the
+   * history goes into the first bucket.
+   */
   void add(long second, long bytes) {
     if (steps.isEmpty()) {
       since = second;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.DiagnosisApi.AbsenceJson;
 import io.sealift.protocol.api.DiagnosisApi.AgentLogJson;
@@ -9,7 +9,7 @@ import io.sealift.protocol.api.DiagnosisApi.RegionLogsJson;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
-import io.sealift.protocol.message.AwayPeriod;
+import io.sealift.protocol.message.OfflinePeriod;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
@@ -28,7 +28,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Keeps each agent's last diagnosis: its {@code sealift doctor} results and recent log. Diagnoses are also saved in files, because Kafka drops the messages of an offline site after a day. Thread-safe.
+ * Keeps each agent's last diagnosis: its {@code sealift doctor} results and recent log. Diagnoses
+ * are also saved in files, because Kafka drops the messages of an offline site after a day.
+ * Thread-safe.
  */
 public final class SiteDiagnosisStore {
   /** The limit of diagnoses per region, because a hostile site can invent any number of agents. */
@@ -78,7 +80,10 @@ public final class SiteDiagnosisStore {
     unsent.add(region);
   }
 
-  /** Sends each pending request for a diagnosis to its site. No retry is needed, because Kafka keeps the request for an offline site. */
+  /**
+   * Sends each pending request for a diagnosis to its site. No retry is needed, because Kafka keeps
+   * the request for an offline site.
+   */
   public void sendRequests(BiConsumer<RegionId, ViewMessage> sites) {
     for (RegionId region : List.copyOf(unsent)) {
       unsent.remove(region);
@@ -105,7 +110,7 @@ public final class SiteDiagnosisStore {
     SiteDiagnosed report = received.report();
     return new AgentLogJson(
         report.agentId(),
-        agents.isAlive(new AgentName(report.region(), report.agentId()), now),
+        agents.isAlive(new QualifiedAgentId(report.region(), report.agentId()), now),
         report.request() != 0 && report.request() == asked.toEpochMilli(),
         received.at(),
         report.checks().stream()
@@ -115,7 +120,7 @@ public final class SiteDiagnosisStore {
         report.log().stream().map(UntrustedText::inQuotes).toList());
   }
 
-  private static AbsenceJson json(AwayPeriod away, RegionId region) {
+  private static AbsenceJson json(OfflinePeriod away, RegionId region) {
     String detail = away.detail().map(text -> "; " + text.by(region)).orElse("");
     return new AbsenceJson(
         OpenEnum.of(away.cause()), away.from(), away.until(), away.cause().words() + detail);
@@ -141,7 +146,10 @@ public final class SiteDiagnosisStore {
     };
   }
 
-  /** Saves the diagnoses that have changed, one file per region, and deletes the files of removed regions. */
+  /**
+   * Saves the diagnoses that have changed, one file per region, and deletes the files of removed
+   * regions.
+   */
   private synchronized void save(Path directory) {
     for (RegionId region : List.copyOf(unsaved)) {
       unsaved.remove(region);

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.progress;
 
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.api.SitesJson.SiteJson;
@@ -39,7 +39,10 @@ public final class ViewSyncTracker {
   /** The limit of agents listed for a site, because a host tries them one after another. */
   private static final int LISTED_AGENTS = 8;
 
-  /** An agent counts as permanently gone if its last report is this much older than the newest report from its region. */
+  /**
+   * An agent counts as permanently gone if its last report is this much older than the newest
+   * report from its region.
+   */
   private static final Duration GONE = Duration.ofDays(1);
 
   /**
@@ -88,7 +91,8 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Records that the site is sent no new view for now, for example during a restore. {@code reason} is empty if the site has never had an agent.
+   * Records that the site is sent no new view for now, for example during a restore. {@code reason}
+   * is empty if the site has never had an agent.
    */
   public synchronized void keepLastView(RegionId region, Optional<String> reason, Instant now) {
     want(region, Optional.empty(), reason, now);
@@ -104,7 +108,8 @@ public final class ViewSyncTracker {
    * Returns why the site lags, or empty if it has applied all changes that this coordinator knows.
    */
   public synchronized Optional<SiteLag> behind(RegionId region, Instant now) {
-    // Also report a lag if this coordinator is late in computing the views, because the site may then lack recent changes although it has the last computed view.
+    // Also report a lag if this coordinator is late in computing the views, because the site may
+    // then lack recent changes although it has the last computed view.
     return behindWanted(region, now)
         .or(
             () ->
@@ -148,7 +153,9 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Returns the agents that hosts may use, the running ones first. Includes agents without contact to the head office, because they may still serve hosts, unless they are silent for {@link #GONE} or another agent has taken their address.
+   * Returns the agents that hosts may use, the running ones first. Includes agents without contact
+   * to the head office, because they may still serve hosts, unless they are silent for {@link
+   * #GONE} or another agent has taken their address.
    */
   private List<ViewApplied> serving(RegionId region, Instant now) {
     List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
@@ -164,7 +171,7 @@ public final class ViewSyncTracker {
   }
 
   private boolean runs(ViewApplied agent, Instant now) {
-    return agents.isAlive(new AgentName(agent.region(), agent.agentId()), now);
+    return agents.isAlive(new QualifiedAgentId(agent.region(), agent.agentId()), now);
   }
 
   /** Whether a running agent of the region has not yet confirmed the view that it should serve. */
@@ -191,8 +198,8 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Whether a request should wait for the site to confirm its view, which it does only if the site fell behind recently. A site that never confirms must not delay every
-   * command.
+   * Whether a request should wait for the site to confirm its view, which it does only if the site
+   * fell behind recently. A site that never confirms must not delay every command.
    */
   private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
     return isAwaited(region, now)
@@ -228,21 +235,27 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Signals that the {@code ViewPublisher} is running and will call {@link #completeWaiters}. Until then, {@link #whenApplied}
-   * does not wait.
+   * Signals that the {@code ViewPublisher} is running and will call {@link #completeWaiters}. Until
+   * then, {@link #whenApplied} does not wait.
    */
   public synchronized void enableWaiting() {
     isFollowed = true;
   }
 
-  /** Returns how many waiters {@link #whenApplied} has registered. Read it before computing the views, and then pass it to {@link #completeWaiters}. */
+  /**
+   * Returns how many waiters {@link #whenApplied} has registered. Read it before computing the
+   * views, and then pass it to {@link #completeWaiters}.
+   */
   public synchronized long waiterSequence() {
     return questions;
   }
 
   /**
-   * Records that the views were just computed, and completes the futures of {@link #whenApplied} that have no more sites to wait for. 
- * @param asked the {@link #waiterSequence} from before the computation; later waiters keep waiting
+   * Records that the views were just computed, and completes the futures of {@link #whenApplied}
+   * that have no more sites to wait for.
+   *
+   * @param asked the {@link #waiterSequence} from before the computation; later waiters keep
+   *     waiting
    */
   public void completeWaiters(long asked, Instant now) {
     synchronized (this) {

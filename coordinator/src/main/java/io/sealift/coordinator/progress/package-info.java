@@ -1,6 +1,7 @@
 /**
  * Calculates the progress of targets and tracks which agents are alive, from the agents' messages.
- * Only {@code ProgressFeed} reads Kafka. The APIs use the results. The engine decides without them.
+ * Only {@code ProgressReportConsumer} reads Kafka. The APIs use the results. The engine decides
+ * without them.
  */
 @NullMarked
 package io.sealift.coordinator.progress;

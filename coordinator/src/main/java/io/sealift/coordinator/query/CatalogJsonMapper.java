@@ -1,7 +1,7 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.OperationRules;
+import io.sealift.coordinator.rules.OperationValidator;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -135,7 +135,7 @@ public final class CatalogJsonMapper {
         OpenEnum.of(operation.state()),
         operation.region(),
         operation.createdAt(),
-        OperationRules.whyNotCancellable(state, operation).isEmpty(),
+        OperationValidator.whyNotCancellable(state, operation).isEmpty(),
         keyId.isPresent()
             ? keyId.map(id -> KeyDisplayNames.nameOf(state, KeyReference.of(id)))
             : imageId.flatMap(state::image).map(image -> image.version().toString()),

@@ -8,8 +8,8 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Repair;
@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 /**
  * Reads images, snapshots, keys and operations for a user. Objects of other accounts are not found,
  * except images that are shared with the user. Thread-safe if called within {@link
- * ClusterView#read}.
+ * ClusterStateReplica#read}.
  */
 public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   /** Returns the matching images that the account owns or that are shared with it. */
@@ -198,7 +198,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
                             .build(state)
                             .filter(build -> each.isOf(version.id().statement(build)))
                             .isPresent()),
-            isOwn ? NameRecord.of(state, version.id().nameId()).rule() : Optional.empty()));
+            isOwn ? ImageNameRecord.of(state, version.id().nameId()).rule() : Optional.empty()));
   }
 
   /**

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 public final class CompletionWaiter {
   private static final long TIMEOUT_SECONDS = 8;
   private final Map<CopyJobId, CompletableFuture<Entity>> waiting = new ConcurrentHashMap<>();
-  private final ClusterView view;
+  private final ClusterStateReplica view;
 
-  public CompletionWaiter(ClusterView view) {
+  public CompletionWaiter(ClusterStateReplica view) {
     this.view = view;
   }
 

@@ -13,7 +13,8 @@ import java.util.Optional;
 /**
  * Finds the jobs of a user, in the current state or in the archive. Safe for use by many threads.
  */
-public record JobLookup(ClusterView view, Archive archive, JobReader jobs, InstantSource clock) {
+public record JobLookup(
+    ClusterStateReplica view, JobArchive archive, JobReader jobs, InstantSource clock) {
   public Optional<JobJson> job(AccountId account, CopyJobId id) {
     Instant now = clock.instant();
     return view.read(state -> jobs.job(state, account, id, now))

@@ -6,12 +6,12 @@ import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetStatistics;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.ReplicationRetryRules;
+import io.sealift.coordinator.rules.ReplicationRetryPolicy;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a user's jobs from the cluster state as JSON records. Thread-safe if called within {@link
- * ClusterView#read}.
+ * ClusterStateReplica#read}.
  */
 public final class JobReader {
   private record CachedPositions(QueuePositions places, long nanos) {}
@@ -74,9 +74,9 @@ public final class JobReader {
   private static boolean isRestartable(ClusterState state, CopyJob job) {
     return job.imageVersion()
             .filter(
-                version -> ReplicationRetryRules.isAwaited(state, version, job.targets().get(0)))
+                version -> ReplicationRetryPolicy.isAwaited(state, version, job.targets().get(0)))
             .isPresent()
-        && ReplicationRetryRules.isWanted(state, job);
+        && ReplicationRetryPolicy.isWanted(state, job);
   }
 
   private static boolean isPaused(ClusterState state, CopyJob job) {
@@ -143,7 +143,7 @@ public final class JobReader {
     TargetProgress done = progress.of(state, target, now);
     return new TargetJson(
         target.region(),
-        target.hop().map(SourceOverride::via),
+        target.hop().map(CopySourceOverride::via),
         target.snapshots().stream()
             .flatMap(id -> state.snapshot(id).flatMap(Snapshot::base).stream())
             .flatMap(base -> new DeltaBaseSelector(state).describe(target.account(), base).stream())

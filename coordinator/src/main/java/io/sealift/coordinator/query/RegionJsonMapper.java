@@ -20,7 +20,7 @@ import io.sealift.protocol.api.StoreJson;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.KeyProtection;
-import io.sealift.protocol.message.LinkProbe;
+import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WriteProblem;
 import java.time.Instant;
@@ -155,8 +155,8 @@ public final class RegionJsonMapper {
         .toList();
   }
 
-  private static LinkJson link(RegionId source, RegionId target, Optional<LinkProbe> probe) {
-    Optional<LinkProbe> open = probe.filter(found -> found.problem().isEmpty());
+  private static LinkJson link(RegionId source, RegionId target, Optional<LinkProbeResult> probe) {
+    Optional<LinkProbeResult> open = probe.filter(found -> found.problem().isEmpty());
     return new LinkJson(
         source,
         target,
@@ -164,10 +164,10 @@ public final class RegionJsonMapper {
             open.isPresent()
                 ? LinkState.OPEN
                 : probe.isPresent() ? LinkState.CLOSED : LinkState.UNKNOWN),
-        probe.map(LinkProbe::address).map(OpenEnum::of),
-        probe.flatMap(LinkProbe::problem).map(why -> why.by(target)),
-        open.map(LinkProbe::roundTripMicros),
-        open.flatMap(LinkProbe::bytesPerSecond));
+        probe.map(LinkProbeResult::address).map(OpenEnum::of),
+        probe.flatMap(LinkProbeResult::problem).map(why -> why.by(target)),
+        open.map(LinkProbeResult::roundTripMicros),
+        open.flatMap(LinkProbeResult::bytesPerSecond));
   }
 
   static ScrubJson scrub(ClusterState state, RegionId region) {

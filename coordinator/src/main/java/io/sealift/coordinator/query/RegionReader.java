@@ -3,13 +3,13 @@ package io.sealift.coordinator.query;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads regions and their agents for users. Thread-safe if called within {@link ClusterView#read}.
+ * Reads regions and their agents for users. Thread-safe if called within {@link
+ * ClusterStateReplica#read}.
  */
 public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
   private static final int MAX_BROKEN = 10;
@@ -80,7 +81,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         latest.map(AgentRegistered::storeFreeBytes).orElse(0L),
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
-        UnknownStore.isIn(state, region),
+        PreexistingSnapshotsMarker.isIn(state, region),
         OpenEnum.of(ring.condition()),
         ring.problem()
             .filter(problem -> isAdministrator && problem.condition() == KeyRingCondition.MISSING)

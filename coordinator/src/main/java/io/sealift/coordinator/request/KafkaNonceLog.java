@@ -6,7 +6,7 @@ import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.model.IdSource;
-import io.sealift.net.kafka.ClockSafeClient;
+import io.sealift.net.kafka.ClockStepSafeClient;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicReader;
@@ -47,12 +47,13 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_UNSENT = 10_000;
 
-  // How far back the nonce topic is read at startup: twice the allowed age of a signature, which may also be dated ahead, plus clock skew.
+  // How far back the nonce topic is read at startup: twice the allowed age of a signature, which
+  // may also be dated ahead, plus clock skew.
   private static final Duration STILL_COUNTS = Authenticator.WINDOW.multipliedBy(2).plusMinutes(5);
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
   private final Map<String, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
-  private final ClockSafeClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockStepSafeClient<KafkaProducer<String, byte[]>> producer;
   // The producer blocks while it has no metadata, so it must not run on a thread that serves
   // requests.
   private final ThreadPoolExecutor sending =
@@ -78,7 +79,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis() / 2);
 
-    this.producer = ClockSafeClient.producer(properties);
+    this.producer = ClockStepSafeClient.producer(properties);
     this.reader =
         TopicReader.following(
             Optional.of(clock.instant().minus(STILL_COUNTS)),
@@ -155,7 +156,8 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     }
   }
 
-  // Handles a nonce that could not be published, by failing the request that waits for it. A read-only request does not wait, so its failure is only logged.
+  // Handles a nonce that could not be published, by failing the request that waits for it. A
+  // read-only request does not wait, so its failure is only logged.
   private void failed(NonceClaim claim, Exception problem) {
     CompletableFuture<Boolean> isFirst = waiting.get(claim.claimId());
     if (isFirst != null) {

@@ -107,7 +107,7 @@ public record AccountResources(ClusterState state, AccountId account) {
         state
             .snapshot(id)
             .orElseThrow(() -> new RefusedException(RefusalReason.NO_SUCH_SNAPSHOT, field, id));
-    ImageUsabilityRules.require(state, field, snapshot);
+    ImageUsabilityValidator.require(state, field, snapshot);
     return snapshot;
   }
 

@@ -27,7 +27,7 @@ public record CatalogPolicy(
     int maxImages,
     int maxShares,
     Set<RegionId> encryptedRegions,
-    List<TransferRule> transfers) {
+    List<TransferModeSetting> transfers) {
   public static final CatalogPolicy DEFAULTS =
       new CatalogPolicy(TagInheritance.INHERITED, 2L << 40, 100_000, 50, Set.of(), List.of());
 
@@ -55,7 +55,7 @@ public record CatalogPolicy(
     return transfers.stream()
         .filter(rule -> rule.fits(account, from, to))
         .findFirst()
-        .map(TransferRule::transfer)
+        .map(TransferModeSetting::transfer)
         .orElse(TransferMode.AUTO);
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
@@ -29,7 +29,7 @@ public record CopySource(Image image, Relation relation, ImageStatus status) {
                     .relation(account, image)
                     .map(
                         relation ->
-                            new CopySource(image, relation, ImageStatuses.of(state, image))));
+                            new CopySource(image, relation, ImageStatusResolver.of(state, image))));
   }
 
   /** Whether the image can be copied: it is available, and not deprecated. */

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
@@ -40,13 +40,13 @@ public final class HubRouting {
    * Returns the hub of a job's new target. A repair has none, because it has chosen its source
    * already.
    */
-  public static Optional<SourceOverride> hop(ClusterState state, CopyJob job, RegionId target) {
+  public static Optional<CopySourceOverride> hop(ClusterState state, CopyJob job, RegionId target) {
     if (job.kind() == JobKind.REPAIR) {
       return Optional.empty();
     }
     return job.sourceRegion()
         .flatMap(source -> between(state, source, target))
-        .map(SourceOverride::waitingFor);
+        .map(CopySourceOverride::waitingFor);
   }
 
   /**

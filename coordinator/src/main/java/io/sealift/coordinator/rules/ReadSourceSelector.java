@@ -58,7 +58,7 @@ public final class ReadSourceSelector {
       throw RefusedException.unavailable(FIELD, outage.get().reason());
     }
     requireNoWaitForRepair(state, image, source);
-    ImageUsabilityRules.requireReadable(state, source);
+    ImageUsabilityValidator.requireReadable(state, source);
     return source;
   }
 
@@ -71,7 +71,7 @@ public final class ReadSourceSelector {
       requireEnabledKey(state, image);
       requireNoWaitForRepair(state, image, image);
       if (image.status() == ImageStatus.LOST) {
-        ImageUsabilityRules.require(state, image);
+        ImageUsabilityValidator.require(state, image);
       }
       return Optional.empty();
     } catch (RefusedException e) {
@@ -144,6 +144,7 @@ public final class ReadSourceSelector {
    * UnusableReason#of}, this check also applies to unfinished images and during a region's outage.
    */
   private static void requireEnabledKey(ClusterState state, Image image) {
-    UnusableReason.ofKey(state, image).ifPresent(cause -> ImageUsabilityRules.refuse(image, cause));
+    UnusableReason.ofKey(state, image)
+        .ifPresent(cause -> ImageUsabilityValidator.refuse(image, cause));
   }
 }

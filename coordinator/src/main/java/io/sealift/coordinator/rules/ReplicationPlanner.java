@@ -4,7 +4,8 @@ import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -12,7 +13,6 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -201,7 +201,7 @@ public record ReplicationPlanner(
     if (there.isPresent()) {
       return new Present();
     }
-    if (UnknownStore.isIn(state(), region)) {
+    if (PreexistingSnapshotsMarker.isIn(state(), region)) {
       return new Blocked(
           "the region's store may have it already",
           Remedy.of("to read its store again", "rebuild", "--region", region));
@@ -222,7 +222,7 @@ public record ReplicationPlanner(
     Optional<TargetState> ended =
         last.flatMap(copy -> state().target(new TargetId(copy.jobId(), region)))
             .map(TargetCopy::state);
-    if (ReplicationRetryRules.isAwaited(state(), version.id(), region)) {
+    if (ReplicationRetryPolicy.isAwaited(state(), version.id(), region)) {
       return new Blocked(
           "its copy was cancelled",
           Remedy.of("to start it again", "job retry", last.orElseThrow().jobId()));
@@ -294,7 +294,8 @@ public record ReplicationPlanner(
         .images(version)
         .filter(
             image ->
-                named.isUsable(image) && ImageStatuses.of(state(), image) == ImageStatus.AVAILABLE);
+                named.isUsable(image)
+                    && ImageStatusResolver.of(state(), image) == ImageStatus.AVAILABLE);
   }
 
   /**
@@ -315,7 +316,7 @@ public record ReplicationPlanner(
                   .anyMatch(
                       image ->
                           Restore.awaitsComparison(state(), image.region())
-                              || ImageStatuses.of(state(), image) == ImageStatus.UNREACHABLE);
+                              || ImageStatusResolver.of(state(), image) == ImageStatus.UNREACHABLE);
       return new Blocked(
           mayReturn ? "no region that has it can be reached" : "no region has a usable copy of it",
           !mayReturn);
@@ -339,7 +340,7 @@ public record ReplicationPlanner(
             .build();
     try {
       return new ReadyToStart(
-          new CopyRules(state(), policy, 1, named.id().account())
+          new CopyRequestValidator(state(), policy, 1, named.id().account())
               .check(request, Set.of(CopyOption.DEFAULT_KEY)),
           tries + 1);
     } catch (RefusedException e) {

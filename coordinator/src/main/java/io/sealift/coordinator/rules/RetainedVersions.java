@@ -161,11 +161,11 @@ public record RetainedVersions(
       return Optional.of("this region has no newer released version");
     }
     // All copies of a held version stay, because a repair of the held image needs them.
-    if (HoldRules.keeps(named, image.version())) {
+    if (HoldValidator.keeps(named, image.version())) {
       return Optional.of("linked disks hold it");
     }
     try {
-      DeletionRules.requireUnused(named.state(), image);
+      DeletionValidator.requireUnused(named.state(), image);
       return named
           .state()
           .references()

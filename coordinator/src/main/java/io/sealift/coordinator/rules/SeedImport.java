@@ -79,7 +79,7 @@ public record SeedImport(Image original, Optional<Image> replaced) {
   void requireReplaceable(ClusterState state, KeyReference key) {
     replaced
         .filter(ImageVersions::isFailedOrLost)
-        .ifPresent(old -> DeletionRules.requireUnused(state, old));
+        .ifPresent(old -> DeletionValidator.requireUnused(state, old));
     Optional<Image> running = replaced.filter(Image::isBeingCreated);
     if (running.filter(Image::onlyClaimsDigest).isPresent()) {
       throw new RefusedException(

@@ -51,7 +51,7 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
   }
 
   /**
-   * Compares an import as {@link ImportComparison} does, and accepts only a seed.
+   * Compares an import as {@link ImportVersionMatcher} does, and accepts only a seed.
    *
    * @throws RefusedException with {@code NOT_PERMITTED} if the import would create a version or
    *     sets an option that only the owner may set, or with {@code CONFLICT} if the version has
@@ -90,7 +90,7 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
   }
 
   private ImportVerdict compare(ImportRequest request) {
-    return new ImportComparison(state, account, request, image -> isFinished(image.version()))
+    return new ImportVersionMatcher(state, account, request, image -> isFinished(image.version()))
         .verdict();
   }
 

@@ -5,10 +5,10 @@ import io.sealift.coordinator.state.HighestUsedVersion;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -58,7 +58,8 @@ public final class VersionNumbering {
         .filter(restore -> !hasReadAll(state, restore))
         .map(restore -> restore.highestVersion() + RESTORE_GAP)
         .orElse(
-            state.byPrefix(UnknownStore.KIND).isEmpty() && !hasUnreadAfterRestore(state)
+            state.byPrefix(PreexistingSnapshotsMarker.KIND).isEmpty()
+                    && !hasUnreadAfterRestore(state)
                 ? 0
                 : FinishedRestore.highestVersion(state) + RESTORE_GAP);
   }
@@ -69,7 +70,7 @@ public final class VersionNumbering {
    */
   private static boolean hasUnreadAfterRestore(ClusterState state) {
     return state.find(FinishedRestore.KEY).isPresent()
-        && !state.byPrefix(UnreadSnapshots.KIND).isEmpty();
+        && !state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
   }
 
   /**
@@ -82,7 +83,7 @@ public final class VersionNumbering {
         && state.all(RegionStore.class, RegionStore.KIND).stream()
             .map(RegionStore::region)
             .allMatch(restore.compared()::contains)
-        && state.byPrefix(UnreadSnapshots.KIND).isEmpty();
+        && state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
   }
 
   /**

@@ -8,7 +8,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.ClockSafeClient;
+import io.sealift.net.kafka.ClockStepSafeClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
@@ -37,16 +37,22 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
 
   private static final Duration CALL_STEP = Duration.ofMillis(200);
 
-  /** The pause after computing the sites' views, as a multiple of the time that this took. The pause is needed because the computation blocks the engine. */
+  /**
+   * The pause after computing the sites' views, as a multiple of the time that this took. The pause
+   * is needed because the computation blocks the engine.
+   */
   private static final int PAUSE_FACTOR = 4;
 
-  /** Caps the pause between two computations of the sites' views, so that a revocation still reaches the sites within seconds. */
+  /**
+   * Caps the pause between two computations of the sites' views, so that a revocation still reaches
+   * the sites within seconds.
+   */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
   private final BackgroundScheduler thread = new BackgroundScheduler("site-views");
   private final BackgroundScheduler calling = new BackgroundScheduler("roll-calls");
-  private final ClockSafeClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockStepSafeClient<KafkaProducer<String, byte[]>> producer;
   private final JournalFollower followed;
   private final JobEngine engine;
 
@@ -54,7 +60,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
     Map<String, Object> properties = kafka.producer();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
-    this.producer = ClockSafeClient.producer(properties);
+    this.producer = ClockStepSafeClient.producer(properties);
     this.followed = followed;
     this.engine = engine;
   }
@@ -80,7 +86,10 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
         });
   }
 
-  /** Answers a machine's request to use an agent id, if this coordinator owns the engine and the request is less than a second old. Ignores all other messages. */
+  /**
+   * Answers a machine's request to use an agent id, if this coordinator owns the engine and the
+   * request is less than a second old. Ignores all other messages.
+   */
   public void answer(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
     if (message instanceof AgentMessage.IdClaimed claim) {
       var answer = agents.answer(claim, at);
@@ -105,7 +114,10 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
     return followed.read(question);
   }
 
-  /** Returns the channel for backup messages to the sites. It uses the Kafka topics of the views, because only one region can read each of those topics. */
+  /**
+   * Returns the channel for backup messages to the sites. It uses the Kafka topics of the views,
+   * because only one region can read each of those topics.
+   */
   public ClusterBackups.SiteChannel forBackups(LiveAgents agents, Clock clock) {
     return new ClusterBackups.SiteChannel(
         this::isOwner, region -> agents.isAlive(region, clock.instant()), this::send);

@@ -20,9 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes all views after each change, and sends each site the changed parts (pages) of its view. Every coordinator computes
- * them, to tell users which sites are behind. Only the owner of the engine sends: a standby's state
- * may be in the middle of a transaction.
+ * Computes all views after each change, and sends each site the changed parts (pages) of its view.
+ * Every coordinator computes them, to tell users which sites are behind. Only the owner of the
+ * engine sends: a standby's state may be in the middle of a transaction.
  *
  * <p>It does not wait for Kafka's answers. If a message is lost, the site reports another view, and
  * gets all pages again. Confined to one thread.
@@ -39,16 +39,22 @@ public final class ViewPublisher {
     <T> T read(Function<ClusterState, T> question);
   }
 
-  /** Sends view messages to a region, preserving their order. {@code send} returns false on an immediate failure, after which the caller should skip its remaining messages. */
+  /**
+   * Sends view messages to a region, preserving their order. {@code send} returns false on an
+   * immediate failure, after which the caller should skip its remaining messages.
+   */
   public interface Sender {
     boolean send(RegionId region, ViewMessage message);
   }
 
-  /** The backoff state for resending a view that a running agent has not confirmed: the start of the current wait, and the number of resends so far. */
+  /**
+   * The backoff state for resending a view that a running agent has not confirmed: the start of the
+   * current wait, and the number of resends so far.
+   */
   private record Lag(Instant since, int resends) {}
 
   private final Journal journal;
-  private final ViewProjection projection;
+  private final SiteViewProjector projection;
   private final TextSigner signer;
   private final Sender sender;
   private final ViewSyncTracker known;
@@ -64,7 +70,7 @@ public final class ViewPublisher {
       Sender sender,
       ViewSyncTracker known) {
     this.journal = journal;
-    this.projection = new ViewProjection(policy, sealer);
+    this.projection = new SiteViewProjector(policy, sealer);
     this.signer = sealer.signer();
     this.sender = sender;
     this.known = known;
@@ -72,7 +78,8 @@ public final class ViewPublisher {
   }
 
   /**
-   * Sends changed views to the sites, and completes the requests that wait for sites to apply them. It costs almost nothing while nothing changes.
+   * Sends changed views to the sites, and completes the requests that wait for sites to apply them.
+   * It costs almost nothing while nothing changes.
    */
   public void step(Instant now) {
     long asked = known.waiterSequence();
@@ -113,9 +120,10 @@ public final class ViewPublisher {
   }
 
   private void update(RegionId region, boolean isOwner, Instant now) {
-    Optional<ViewDraft> draft = journal.read(state -> projection.of(state, region));
+    Optional<UnsignedSiteView> draft = journal.read(state -> projection.of(state, region));
     if (draft.isEmpty()) {
-      known.keepLastView(region, journal.read(state -> ViewProjection.whyKept(state, region)), now);
+      known.keepLastView(
+          region, journal.read(state -> SiteViewProjector.whyKept(state, region)), now);
       return;
     }
     ViewHead head = draft.get().head(signer);
@@ -125,7 +133,7 @@ public final class ViewPublisher {
     }
   }
 
-  private void send(RegionId region, ViewDraft draft, ViewHead head) {
+  private void send(RegionId region, UnsignedSiteView draft, ViewHead head) {
     @Nullable ViewHead before = sent.put(region, head);
     if (before != null && before.id().equals(head.id())) {
       return;

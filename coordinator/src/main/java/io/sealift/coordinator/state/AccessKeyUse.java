@@ -14,7 +14,7 @@ public record AccessKeyUse(String accessKeyId, Instant at) implements Entity {
   /** The journal gets at most one use of a key in this time. */
   public static final Duration PRECISION = Duration.ofHours(1);
 
-  public static Optional<Instant> last(Entities state, String accessKeyId) {
+  public static Optional<Instant> last(EntityLookup state, String accessKeyId) {
     return state.find(AccessKeyUse.class, KIND + accessKeyId).map(AccessKeyUse::at);
   }
 

@@ -21,7 +21,7 @@ public record BackupSigners(RegionId region, Map<String, String> signers) implem
     signers = Collections.unmodifiableMap(new TreeMap<>(signers));
   }
 
-  public static BackupSigners of(Entities state, RegionId region) {
+  public static BackupSigners of(EntityLookup state, RegionId region) {
     return state
         .find(BackupSigners.class, KIND + region)
         .orElseGet(() -> new BackupSigners(region, Map.of()));

@@ -40,7 +40,7 @@ public record ClockReading(
     return KEY;
   }
 
-  public static Optional<ClockReading> of(Entities state) {
+  public static Optional<ClockReading> of(EntityLookup state) {
     return state.find(ClockReading.class, KEY);
   }
 
@@ -48,7 +48,7 @@ public record ClockReading(
    * Returns the clock reading to store in the journal. This is the previous reading, unless {@link
    * #INTERVAL} has passed or the wall clock has jumped.
    */
-  public static ClockReading next(Entities state, Instant engineTime, Instant now) {
+  public static ClockReading next(EntityLookup state, Instant engineTime, Instant now) {
     ClockReading fresh = new ClockReading(engineTime, now, now, 0);
     ClockReading last = of(state).orElse(fresh);
     Duration passed = Duration.between(last.engineTime, engineTime);
@@ -72,7 +72,7 @@ public record ClockReading(
    * Returns {@code now}, clamped to the range from the last trusted time in the journal to two
    * {@link #INTERVAL}s later, so that a jump of the wall clock has little effect.
    */
-  public static Instant confirmed(Entities state, Instant now) {
+  public static Instant confirmed(EntityLookup state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
     Instant until = from.plus(INTERVAL.multipliedBy(2));
     return Collections.max(List.of(from, Collections.min(List.of(now, until))));
@@ -87,7 +87,7 @@ public record ClockReading(
   }
 
   /** Converts an {@code EngineTime} to wall-clock time, for display. */
-  public static Instant timeOfDay(Entities state, Instant time) {
+  public static Instant timeOfDay(EntityLookup state, Instant time) {
     return of(state)
         .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))
         .orElse(time);

@@ -62,7 +62,7 @@ public record CopyJob(
    * Returns the digest of the image that the job creates. Empty if the images of all its targets
    * have failed or were deleted.
    */
-  public Optional<ImageDigest> digest(Entities state) {
+  public Optional<ImageDigest> digest(EntityLookup state) {
     return targets.stream()
         .flatMap(region -> state.target(new TargetId(jobId, region)).stream())
         .flatMap(target -> target.digest(state).stream())
@@ -73,7 +73,7 @@ public record CopyJob(
    * Returns the idempotency record of the request that created this job. Empty once that record has
    * expired.
    */
-  public Optional<AcceptedRequest> request(Entities cluster) {
+  public Optional<AcceptedRequest> request(EntityLookup cluster) {
     return cluster.find(AcceptedRequest.class, AcceptedRequest.key(account, requestToken));
   }
 }

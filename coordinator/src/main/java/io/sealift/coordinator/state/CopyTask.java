@@ -7,7 +7,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskHeader;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -155,7 +155,9 @@ public record CopyTask(
    * @param reached the scrub's progress after this task; empty if the task is no part of a scrub
    */
   public record Check(
-      List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond, Optional<Scrub.Pass> reached)
+      List<SnapshotVerificationRange> snapshots,
+      Optional<Long> maxBytesPerSecond,
+      Optional<Scrub.Pass> reached)
       implements Work {
     public Check {
       snapshots = List.copyOf(snapshots);

@@ -40,11 +40,11 @@ public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant s
       return KIND + snapshotId + "/" + account + "/" + name;
     }
 
-    public boolean distrusts(Entities state, SnapshotId snapshotId) {
+    public boolean distrusts(EntityLookup state, SnapshotId snapshotId) {
       return state.find(key(snapshotId)).isPresent();
     }
 
-    public boolean distrusts(Entities state, Image image) {
+    public boolean distrusts(EntityLookup state, Image image) {
       return image.snapshots().stream().anyMatch(disk -> distrusts(state, disk));
     }
   }
@@ -58,13 +58,13 @@ public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant s
    * Whether a digest mismatch was reported for any disk of the image on behalf of the image's own
    * account.
    */
-  public static boolean isReportedByOwner(Entities state, Image image) {
+  public static boolean isReportedByOwner(EntityLookup state, Image image) {
     return image.snapshots().stream()
         .flatMap(disk -> of(state, disk).stream())
         .anyMatch(report -> report.reporter.account().equals(image.account()));
   }
 
-  public static List<DigestMismatch> of(Entities state, SnapshotId snapshotId) {
+  public static List<DigestMismatch> of(EntityLookup state, SnapshotId snapshotId) {
     return List.copyOf(state.all(DigestMismatch.class, KIND + snapshotId + "/"));
   }
 }

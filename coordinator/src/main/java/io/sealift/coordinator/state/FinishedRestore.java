@@ -30,7 +30,7 @@ public record FinishedRestore(Instant at, List<RegionId> regions, int highestVer
   }
 
   /** Returns the highest version number in the last restored backup; 0 without a restore. */
-  public static int highestVersion(Entities state) {
+  public static int highestVersion(EntityLookup state) {
     return state
         .find(FinishedRestore.class, KEY)
         .map(FinishedRestore::restore)

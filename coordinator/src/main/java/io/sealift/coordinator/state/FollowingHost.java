@@ -2,7 +2,7 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.message.StrictJson;
 import java.time.Instant;
@@ -32,12 +32,12 @@ public record FollowingHost(
   }
 
   /** Returns all hosts of an account. */
-  public static List<FollowingHost> of(Entities state, AccountId account) {
+  public static List<FollowingHost> of(EntityLookup state, AccountId account) {
     return List.copyOf(state.all(FollowingHost.class, KIND + account + "/"));
   }
 
   /** Returns the account's hosts that follow this image name, ordered by region and host name. */
-  public static List<FollowingHost> of(Entities state, AccountId account, ImageNameId nameId) {
+  public static List<FollowingHost> of(EntityLookup state, AccountId account, ImageNameId nameId) {
     return List.copyOf(state.all(FollowingHost.class, prefix(account, nameId)));
   }
 
@@ -71,7 +71,7 @@ public record FollowingHost(
    * site went offline, or else the engine's last clock reading. The result is in {@code
    * EngineTime}.
    */
-  public Instant knownUntil(Entities state) {
+  public Instant knownUntil(EntityLookup state) {
     return RegionAbsence.of(state, report.region())
         .map(RegionAbsence::since)
         .or(() -> ClockReading.of(state).map(ClockReading::engineTime))

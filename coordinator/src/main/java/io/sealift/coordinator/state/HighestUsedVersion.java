@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
  * The highest version number of an image name that a site has proved to be in use after a restore.
- * New versions get higher numbers. It is separate from {@link NameRecord#deletedUpTo}, because
+ * New versions get higher numbers. It is separate from {@link ImageNameRecord#deletedUpTo}, because
  * these versions were not deleted, and may still be recovered.
  */
 @JsonTypeName("used-number")
@@ -20,7 +20,7 @@ public record HighestUsedVersion(ImageNameId id, int number) implements Entity {
    * Returns the name's highest version number that a site has proved to be in use after a restore;
    * 0 if there is none.
    */
-  public static int of(Entities state, ImageNameId id) {
+  public static int of(EntityLookup state, ImageNameId id) {
     return state
         .find(HighestUsedVersion.class, KIND + id)
         .map(HighestUsedVersion::number)

@@ -47,7 +47,7 @@ public record Hold(
     return KIND + imageId + "/" + holdId;
   }
 
-  public static List<Hold> on(Entities state, ImageId imageId) {
+  public static List<Hold> on(EntityLookup state, ImageId imageId) {
     return List.copyOf(state.all(Hold.class, key(imageId, "")));
   }
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * An image in one region: one snapshot for each disk, the system disk first.
  *
- * @param status of its own data; {@link ImageStatuses} adds the effects of its region and key
+ * @param status of its own data; {@link ImageStatusResolver} adds the effects of its region and key
  * @param jobId the job that created the image
  */
 @RecordBuilder
@@ -44,7 +44,7 @@ public record Image(
   public static final String KIND = "image/";
 
   public Image {
-    if (!ImageStatuses.RECORDED.contains(status)) {
+    if (!ImageStatusResolver.RECORDED.contains(status)) {
       throw new IllegalArgumentException("the journal does not record the status " + status);
     }
     snapshots = List.copyOf(snapshots);
@@ -114,7 +114,7 @@ public record Image(
   public record Source(RegionId region, ImageId imageId) {}
 
   /** Returns the image's snapshots in the order of its disks, without those that are gone. */
-  public Stream<Snapshot> disks(Entities state) {
+  public Stream<Snapshot> disks(EntityLookup state) {
     return snapshots.stream().flatMap(id -> state.snapshot(id).stream());
   }
 
@@ -122,7 +122,7 @@ public record Image(
    * Returns the image's digest, or empty if the image has failed. The digest of an unfinished
    * import is not verified yet.
    */
-  public Optional<ImageDigest> digest(Entities state) {
+  public Optional<ImageDigest> digest(EntityLookup state) {
     List<DiskDigest> found = disks(state).map(Snapshot::digest).toList();
     return found.size() == snapshots.size() ? Optional.of(ImageDigest.of(found)) : Optional.empty();
   }
@@ -136,7 +136,7 @@ public record Image(
   }
 
   /** Returns the image's build: its digest with its boot mode, architecture and platform. */
-  public Optional<Build> build(Entities state) {
+  public Optional<Build> build(EntityLookup state) {
     return digest(state).map(ImageProfile.of(state, imageId).traits()::buildOf);
   }
 }

@@ -20,7 +20,7 @@ public record ImageProfile(ImageId imageId, Status status, Traits traits)
     return new ImageProfile(imageId, Status.CURRENT, Traits.NONE);
   }
 
-  public static ImageProfile of(Entities state, ImageId imageId) {
+  public static ImageProfile of(EntityLookup state, ImageId imageId) {
     return state.find(ImageProfile.class, KIND + imageId).orElseGet(() -> ImageProfile.of(imageId));
   }
 

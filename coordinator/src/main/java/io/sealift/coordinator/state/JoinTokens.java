@@ -42,7 +42,7 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
     tokens = List.copyOf(tokens);
   }
 
-  public static JoinTokens of(Entities state, Region region) {
+  public static JoinTokens of(EntityLookup state, Region region) {
     return state
         .find(JoinTokens.class, KIND + region.region())
         .filter(found -> found.principal.equals(region.principal()))

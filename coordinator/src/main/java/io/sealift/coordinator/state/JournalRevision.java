@@ -29,7 +29,7 @@ public record JournalRevision(String term, long revision) implements Entity {
     return UNCOUNTED.stream().noneMatch(key::startsWith);
   }
 
-  public static JournalRevision of(Entities state) {
+  public static JournalRevision of(EntityLookup state) {
     return state.find(JournalRevision.class, KEY).orElse(new JournalRevision("", 0));
   }
 
@@ -37,15 +37,18 @@ public record JournalRevision(String term, long revision) implements Entity {
     return new JournalRevision(term, revision + 1);
   }
 
-  public static JournalHistory history(Entities state) {
+  public static JournalHistory history(EntityLookup state) {
     JournalRevision last = of(state);
     return new JournalHistory(
         new JournalPosition(journal(state), last.term, last.revision),
-        state.find(EndedTerms.class, EndedTerms.KEY).map(EndedTerms::terms).orElse(List.of()));
+        state
+            .find(PastEngineTerms.class, PastEngineTerms.KEY)
+            .map(PastEngineTerms::terms)
+            .orElse(List.of()));
   }
 
   /** Returns when the journal was created, restored or rebuilt, in milliseconds since 1970. */
-  public static long journal(Entities state) {
+  public static long journal(EntityLookup state) {
     return Restore.of(state)
         .map(Restore::at)
         .or(() -> state.find(FinishedRestore.class, FinishedRestore.KEY).map(FinishedRestore::at))

@@ -28,7 +28,7 @@ public record KeyProfile(
     tags = Map.copyOf(tags);
   }
 
-  public static KeyProfile of(Entities state, KeyId keyId) {
+  public static KeyProfile of(EntityLookup state, KeyId keyId) {
     return state
         .find(KeyProfile.class, KIND + keyId)
         .orElseGet(

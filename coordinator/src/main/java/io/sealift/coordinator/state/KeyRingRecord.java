@@ -43,7 +43,7 @@ public record KeyRingRecord(
     return KIND + region;
   }
 
-  public static KeyRingRecord of(Entities state, RegionId region) {
+  public static KeyRingRecord of(EntityLookup state, RegionId region) {
     return state
         .find(KeyRingRecord.class, KIND + region)
         .orElseGet(

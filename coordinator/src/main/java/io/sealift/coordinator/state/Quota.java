@@ -17,7 +17,7 @@ public record Quota(AccountId account, RegionId region, long bytes) implements E
     return KIND + account + "/" + region;
   }
 
-  public static Optional<Quota> of(Entities state, AccountId account, RegionId region) {
+  public static Optional<Quota> of(EntityLookup state, AccountId account, RegionId region) {
     return state.find(Quota.class, key(account, region));
   }
 }

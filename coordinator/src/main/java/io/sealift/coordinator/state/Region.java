@@ -31,15 +31,15 @@ public record Region(RegionId region, int generation, Status status, Optional<In
   }
 
   /** Returns the region's record, even if the region was removed. */
-  public static Optional<Region> of(Entities state, RegionId region) {
+  public static Optional<Region> of(EntityLookup state, RegionId region) {
     return state.find(Region.class, KIND + region);
   }
 
-  public static Optional<Region> active(Entities state, RegionId region) {
+  public static Optional<Region> active(EntityLookup state, RegionId region) {
     return of(state, region).filter(found -> !found.isRemoved());
   }
 
-  public static Region added(Entities state, RegionId region, int lowestGeneration) {
+  public static Region added(EntityLookup state, RegionId region, int lowestGeneration) {
     return active(state, region)
         .orElseGet(
             () ->

@@ -25,7 +25,7 @@ public record RegionAbsence(
     implements Entity {
   public static final String KIND = "region-absence/";
 
-  public static Optional<RegionAbsence> of(Entities state, RegionId region) {
+  public static Optional<RegionAbsence> of(EntityLookup state, RegionId region) {
     return state.find(RegionAbsence.class, KIND + region);
   }
 
@@ -33,7 +33,7 @@ public record RegionAbsence(
    * Returns the absence records of the region and of its hubs. Any of these absences prevents
    * copies to the region.
    */
-  public static Stream<RegionAbsence> onRouteTo(Entities state, RegionId region) {
+  public static Stream<RegionAbsence> onRouteTo(EntityLookup state, RegionId region) {
     return Stream.concat(
         of(state, region).stream(),
         RegionSettings.of(state, region).via().stream().flatMap(hub -> onRouteTo(state, hub)));
@@ -48,7 +48,7 @@ public record RegionAbsence(
    * Returns the length of the absence by the journal's records alone, so that the engine and all
    * readers agree on it.
    */
-  public long seconds(Entities state) {
+  public long seconds(EntityLookup state) {
     Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);
     return Math.max(notedSeconds, Duration.between(since, known).toSeconds());
   }

@@ -18,7 +18,7 @@ public record RegionSettings(
     implements Entity {
   public static final String KIND = "region-settings/";
 
-  public static RegionSettings of(Entities state, RegionId region) {
+  public static RegionSettings of(EntityLookup state, RegionId region) {
     return state
         .find(RegionSettings.class, KIND + region)
         .orElseGet(

@@ -40,15 +40,15 @@ public record RegionStore(
   }
 
   /** Whether a region's images are unavailable because its agents cannot find the store. */
-  public static boolean isMissing(Entities state, RegionId region) {
+  public static boolean isMissing(EntityLookup state, RegionId region) {
     return missing(state, region).isPresent();
   }
 
-  public static Optional<Missing> missing(Entities state, RegionId region) {
+  public static Optional<Missing> missing(EntityLookup state, RegionId region) {
     return of(state, region).flatMap(store -> store.missing);
   }
 
-  public static Optional<RegionStore> of(Entities state, RegionId region) {
+  public static Optional<RegionStore> of(EntityLookup state, RegionId region) {
     return state.find(RegionStore.class, KIND + region);
   }
 }

@@ -32,7 +32,7 @@ public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) imp
     bytesByMonth = Collections.unmodifiableMap(new TreeMap<>(bytesByMonth));
   }
 
-  public static RegionTraffic of(Entities state, RegionId region) {
+  public static RegionTraffic of(EntityLookup state, RegionId region) {
     return state
         .find(RegionTraffic.class, KIND + region)
         .orElseGet(() -> new RegionTraffic(region, Map.of()));

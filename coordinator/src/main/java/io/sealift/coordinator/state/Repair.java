@@ -25,19 +25,19 @@ public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> so
     return KIND + snapshotId;
   }
 
-  public static Optional<Repair> of(Entities state, SnapshotId snapshotId) {
+  public static Optional<Repair> of(EntityLookup state, SnapshotId snapshotId) {
     return state.find(Repair.class, KIND + snapshotId);
   }
 
   /** Returns the open target that repairs a snapshot. */
-  public static Optional<TargetCopy> running(Entities state, Snapshot broken) {
+  public static Optional<TargetCopy> running(EntityLookup state, Snapshot broken) {
     return of(state, broken.snapshotId())
         .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
         .filter(target -> !target.state().isEnd());
   }
 
   /** Returns why the last try to repair a snapshot has failed. Empty while a try runs. */
-  public static Optional<String> failure(Entities state, Snapshot broken) {
+  public static Optional<String> failure(EntityLookup state, Snapshot broken) {
     return of(state, broken.snapshotId())
         .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
         .flatMap(

@@ -65,7 +65,7 @@ public record Restore(
     return KEY;
   }
 
-  public static Optional<Restore> of(Entities state) {
+  public static Optional<Restore> of(EntityLookup state) {
     return state.find(Restore.class, KEY);
   }
 
@@ -73,7 +73,7 @@ public record Restore(
    * Whether the region's store has not been compared with the journal since a restore. Until then,
    * no work starts in the region, and nothing is deleted there.
    */
-  public static boolean awaitsComparison(Entities state, RegionId region) {
+  public static boolean awaitsComparison(EntityLookup state, RegionId region) {
     return of(state).filter(restore -> !restore.compared.contains(region)).isPresent();
   }
 
@@ -81,7 +81,7 @@ public record Restore(
    * Whether a restore waits for its confirmation. Meanwhile no key is destroyed, and no rule
    * releases or deletes a version.
    */
-  public static boolean isUnconfirmed(Entities state) {
+  public static boolean isUnconfirmed(EntityLookup state) {
     return of(state).filter(restore -> !restore.confirmed).isPresent();
   }
 
@@ -117,7 +117,7 @@ public record Restore(
   }
 
   /** Returns how lost journal records were detected, while that loss is not confirmed yet. */
-  public static Optional<String> unconfirmedLoss(Entities state) {
+  public static Optional<String> unconfirmedLoss(EntityLookup state) {
     return of(state).filter(restore -> !restore.confirmed).flatMap(Restore::loss);
   }
 

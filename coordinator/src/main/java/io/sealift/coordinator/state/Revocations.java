@@ -4,7 +4,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,9 +45,9 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
   public record Entry(
       Kind kind,
       String id,
-      Optional<NameRecord.WithdrawnBuild> build,
+      Optional<ImageNameRecord.WithdrawnBuild> build,
       boolean revoked,
-      DecisionStamp stamp,
+      DecisionSequenceNumber stamp,
       Optional<Recovery> recovery) {
     public Entry with(Optional<Recovery> other) {
       return new Entry(kind, id, build, revoked, stamp, other);
@@ -66,13 +66,13 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
     entries = List.copyOf(entries);
   }
 
-  public static Revocations of(Entities state, Optional<ImageNameId> name) {
+  public static Revocations of(EntityLookup state, Optional<ImageNameId> name) {
     Revocations none = new Revocations(name, List.of());
     return state.find(Revocations.class, none.key()).orElse(none);
   }
 
   /** Returns all revocation lists: the one for access keys, and one for each image name. */
-  public static List<Revocations> all(Entities state) {
+  public static List<Revocations> all(EntityLookup state) {
     return List.copyOf(state.all(Revocations.class, KIND));
   }
 
@@ -80,7 +80,7 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
    * Returns the revocations that the journal had lost, and that were recovered from sites since the
    * last restore.
    */
-  public Stream<Entry> recovered(Entities state) {
+  public Stream<Entry> recovered(EntityLookup state) {
     long journal = JournalRevision.journal(state);
     return entries.stream()
         .filter(entry -> entry.recovery.isPresent() && entry.recovery.get().journal == journal);

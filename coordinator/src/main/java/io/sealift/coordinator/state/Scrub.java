@@ -53,7 +53,7 @@ public record Scrub(
   /** A pass that has ended. */
   public record FinishedPass(Instant startedAt, Instant endedAt, long unchecked) {}
 
-  public static Scrub of(Entities state, RegionId region) {
+  public static Scrub of(EntityLookup state, RegionId region) {
     return state
         .find(Scrub.class, KIND + region)
         .orElseGet(

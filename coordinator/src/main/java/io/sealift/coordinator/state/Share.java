@@ -66,7 +66,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
    * Returns shares ordered by account. For an image subject, these are the shares of that image.
    * For a name or version subject, they are the shares of the name and of all its versions.
    */
-  public static List<Share> under(Entities state, Subject subject) {
+  public static List<Share> under(EntityLookup state, Subject subject) {
     return List.copyOf(state.all(Share.class, subject.keyPrefix()));
   }
 
@@ -74,7 +74,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
    * Returns the shares of an image, or of a name and its versions, including shares that are
    * suspended until a restore is confirmed.
    */
-  public static List<Share> withSuspended(Entities state, Subject subject) {
+  public static List<Share> withSuspended(EntityLookup state, Subject subject) {
     return Stream.concat(
             under(state, subject).stream(),
             state
@@ -85,7 +85,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
   }
 
   /** Returns the name of the images that this share covers. */
-  public ImageNameId name(Entities state) {
+  public ImageNameId name(EntityLookup state) {
     return subject
         .nameId()
         .orElseGet(() -> subject.imageId().flatMap(state::image).orElseThrow().version().nameId());

@@ -10,8 +10,8 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.DiskSketch;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -71,8 +71,8 @@ public record Snapshot(
   /**
    * Returns a check that covers all files of the snapshot. Empty until the snapshot is committed.
    */
-  public Optional<SnapshotCheck> wholeCheck() {
-    return committed.map(data -> SnapshotCheck.of(data, digest));
+  public Optional<SnapshotVerificationRange> wholeCheck() {
+    return committed.map(data -> SnapshotVerificationRange.of(data, digest));
   }
 
   /**

@@ -25,7 +25,7 @@ public record SnapshotProfile(
     tags = Map.copyOf(tags);
   }
 
-  public static SnapshotProfile of(Entities state, SnapshotId snapshotId) {
+  public static SnapshotProfile of(EntityLookup state, SnapshotId snapshotId) {
     return state
         .find(SnapshotProfile.class, KIND + snapshotId)
         .orElseGet(

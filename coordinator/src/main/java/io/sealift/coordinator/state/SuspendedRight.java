@@ -22,7 +22,7 @@ public sealed interface SuspendedRight extends Entity {
   String name();
 
   /** Returns all suspended rights, the access keys first. */
-  static List<SuspendedRight> all(Entities state) {
+  static List<SuspendedRight> all(EntityLookup state) {
     return List.copyOf(state.all(SuspendedRight.class, KIND));
   }
 
@@ -74,7 +74,7 @@ public sealed interface SuspendedRight extends Entity {
   record SuspendedRegion(RegionId region) implements SuspendedRight {
     public static final String PREFIX = KIND + Region.KIND;
 
-    public static boolean isSet(Entities state, RegionId region) {
+    public static boolean isSet(EntityLookup state, RegionId region) {
       return state.find(PREFIX + region).isPresent();
     }
 

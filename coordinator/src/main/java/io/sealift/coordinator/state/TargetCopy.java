@@ -43,7 +43,7 @@ public record TargetCopy(
     int round,
     Instant createdAt,
     TransferMode transfer,
-    Optional<SourceOverride> hop)
+    Optional<CopySourceOverride> hop)
     implements Entity, TargetCopyBuilder.With {
   public static final String KIND = "target/";
 
@@ -69,7 +69,7 @@ public record TargetCopy(
   }
 
   /** Returns the source's region or the hub, while the target needs blocks from it. */
-  public Optional<RegionId> fetchesFrom(Entities cluster) {
+  public Optional<RegionId> fetchesFrom(EntityLookup cluster) {
     if (!needsLink()) {
       return Optional.empty();
     }
@@ -81,7 +81,7 @@ public record TargetCopy(
   }
 
   /** Returns the digest of the target's image, unless that has failed or was deleted. */
-  public Optional<ImageDigest> digest(Entities cluster) {
+  public Optional<ImageDigest> digest(EntityLookup cluster) {
     return image(cluster).flatMap(image -> image.digest(cluster));
   }
 
@@ -103,15 +103,15 @@ public record TargetCopy(
    */
   public Optional<RegionId> awaitedHub() {
     return hop.filter(way -> way.copy().isEmpty() && state instanceof TargetState.Waiting)
-        .map(SourceOverride::via);
+        .map(CopySourceOverride::via);
   }
 
   /**
    * Returns the snapshots at the hub that this target copies from. Empty if the target reads no
    * hub, or has ended.
    */
-  public Optional<SourceOverride.HubCopy> hubCopy() {
-    return state.isEnd() ? Optional.empty() : hop.flatMap(SourceOverride::copy);
+  public Optional<CopySourceOverride.HubCopy> hubCopy() {
+    return state.isEnd() ? Optional.empty() : hop.flatMap(CopySourceOverride::copy);
   }
 
   public TargetCopy withFailedAttempt() {
@@ -129,7 +129,7 @@ public record TargetCopy(
   /**
    * Returns the target's image. Empty for the copy of a snapshot, and after the image was deleted.
    */
-  public Optional<Image> image(Entities cluster) {
+  public Optional<Image> image(EntityLookup cluster) {
     return imageId.flatMap(cluster::image);
   }
 }

@@ -22,7 +22,7 @@ public record TargetHistory(CopyJobId jobId, RegionId region, List<TargetState> 
     states = List.copyOf(states);
   }
 
-  public static TargetHistory of(Entities state, TargetId id) {
+  public static TargetHistory of(EntityLookup state, TargetId id) {
     return state
         .find(TargetHistory.class, KIND + id)
         .orElseGet(() -> new TargetHistory(id.jobId(), id.region(), List.of()));

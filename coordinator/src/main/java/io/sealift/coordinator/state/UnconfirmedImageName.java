@@ -26,7 +26,7 @@ public record UnconfirmedImageName(ImageNameId id, Instant since) implements Ent
    * Whether the name's replication rule must not release or delete versions, because an
    * administrator has yet to confirm a restore, or the images that a rebuild added to the name.
    */
-  public static boolean isHeld(Entities state, ImageNameId id) {
+  public static boolean isHeld(EntityLookup state, ImageNameId id) {
     return Restore.isUnconfirmed(state) || state.find(KIND + id).isPresent();
   }
 
@@ -34,7 +34,7 @@ public record UnconfirmedImageName(ImageNameId id, Instant since) implements Ent
    * Returns the time of the unconfirmed restore, or else of the oldest rebuild that added
    * unconfirmed images. Empty if nothing awaits an administrator's confirmation.
    */
-  public static Optional<Instant> waitingSince(Entities state) {
+  public static Optional<Instant> waitingSince(EntityLookup state) {
     return Restore.of(state)
         .filter(restore -> !restore.confirmed())
         .map(Restore::at)

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record UnusableReason(ImageStatus status, String reason) {
   /** Returns why the image cannot be used. Empty if it can, or is not finished. */
-  public static Optional<UnusableReason> of(Entities state, Image image) {
+  public static Optional<UnusableReason> of(EntityLookup state, Image image) {
     return switch (image.status()) {
       case AVAILABLE -> ofRegion(state, image.region()).or(() -> ofKey(state, image));
       case DAMAGED ->
@@ -29,7 +29,7 @@ public record UnusableReason(ImageStatus status, String reason) {
   }
 
   /** Returns why the snapshot cannot be used. Empty if it can, or is not finished. */
-  public static Optional<UnusableReason> of(Entities state, Snapshot snapshot) {
+  public static Optional<UnusableReason> of(EntityLookup state, Snapshot snapshot) {
     return switch (snapshot.status()) {
       case CREATING -> Optional.empty();
       case AVAILABLE -> ofAccess(state, snapshot);
@@ -39,7 +39,7 @@ public record UnusableReason(ImageStatus status, String reason) {
   }
 
   /** Returns why agents cannot open the snapshot now, even if its files are intact. */
-  public static Optional<UnusableReason> ofAccess(Entities state, Snapshot snapshot) {
+  public static Optional<UnusableReason> ofAccess(EntityLookup state, Snapshot snapshot) {
     return ofRegion(state, snapshot.region())
         .or(() -> ofKey(state, snapshot.keyReference(), Stream.of(snapshot)));
   }
@@ -48,10 +48,10 @@ public record UnusableReason(ImageStatus status, String reason) {
    * Returns the reason to show for a lost snapshot. If a rebuild has skipped snapshots with the
    * same unusable key, the message says that the data may still be among them.
    */
-  private static UnusableReason lost(Entities state, RegionId region, KeyReference key) {
+  private static UnusableReason lost(EntityLookup state, RegionId region, KeyReference key) {
     return new UnusableReason(
         ImageStatus.LOST,
-        UnreadSnapshots.of(state, region).need(key)
+        UnreadableSnapshotsMarker.of(state, region).need(key)
             ? "it may be among the snapshots that the region cannot read until its key is usable"
                 + " again"
             : "the region has lost its data or its key");
@@ -62,7 +62,7 @@ public record UnusableReason(ImageStatus status, String reason) {
         ImageStatus.DAMAGED, damage.map(Snapshot.Damage::reason).orElse("a disk is damaged"));
   }
 
-  public static Optional<UnusableReason> ofRegion(Entities state, RegionId region) {
+  public static Optional<UnusableReason> ofRegion(EntityLookup state, RegionId region) {
     if (RegionStore.isMissing(state, region)) {
       return Optional.of(
           new UnusableReason(
@@ -75,12 +75,12 @@ public record UnusableReason(ImageStatus status, String reason) {
         : Optional.empty();
   }
 
-  public static Optional<UnusableReason> ofKey(Entities state, Image image) {
+  public static Optional<UnusableReason> ofKey(EntityLookup state, Image image) {
     return ofKey(state, image.keyReference(), image.disks(state));
   }
 
   private static Optional<UnusableReason> ofKey(
-      Entities state, KeyReference reference, Stream<Snapshot> disks) {
+      EntityLookup state, KeyReference reference, Stream<Snapshot> disks) {
     Optional<RegionKey> known = reference.isCustomerKey() ? state.key(reference) : Optional.empty();
     if (known.isEmpty()) {
       return Optional.empty();
@@ -102,7 +102,7 @@ public record UnusableReason(ImageStatus status, String reason) {
   }
 
   /** Whether the region's key ring lacks the version that wraps the snapshot's data key. */
-  public static boolean lacksKey(Entities state, Snapshot snapshot) {
+  public static boolean lacksKey(EntityLookup state, Snapshot snapshot) {
     return snapshot
         .prepared()
         .map(PreparedSnapshot::wrappedKey)

@@ -99,7 +99,7 @@ public record Version(
    */
   public record Importer(String accessKeyId, boolean trusted) {}
 
-  public static Version of(Entities state, VersionId id) {
+  public static Version of(EntityLookup state, VersionId id) {
     return state
         .find(Version.class, key(id))
         .orElseGet(
@@ -157,7 +157,7 @@ public record Version(
   }
 
   /** Whether a replication rule has started this target. */
-  public static boolean isCopiedByRule(Entities state, TargetId target) {
+  public static boolean isCopiedByRule(EntityLookup state, TargetId target) {
     return state
         .job(target.jobId())
         .flatMap(CopyJob::imageVersion)

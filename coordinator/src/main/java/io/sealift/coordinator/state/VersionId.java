@@ -3,7 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.Build;
-import io.sealift.security.publisher.ImageStatement;
+import io.sealift.security.publisher.PublisherStatement;
 import java.util.Comparator;
 
 /**
@@ -45,7 +45,7 @@ public record VersionId(ImageNameId nameId, int number) implements Comparable<Ve
   }
 
   /** Returns what a publisher signs if this version has this build. */
-  public ImageStatement statement(Build build) {
-    return new ImageStatement(nameId.account(), nameId.name(), number, build);
+  public PublisherStatement statement(Build build) {
+    return new PublisherStatement(nameId.account(), nameId.name(), number, build);
   }
 }

@@ -46,7 +46,7 @@ public record Webhook(
     TEST
   }
 
-  public static List<Webhook> all(Entities state) {
+  public static List<Webhook> all(EntityLookup state) {
     return List.copyOf(state.all(Webhook.class, KIND));
   }
 
@@ -56,7 +56,7 @@ public record Webhook(
    * because a backup may hold URLs that were removed later. It does not wait after a detected loss
    * of journal records, because that loss is unexpected, and the URLs were in use until then.
    */
-  public static List<Webhook> servedBy(Entities state, String coordinatorId) {
+  public static List<Webhook> servedBy(EntityLookup state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
     boolean sends =
         owner.equals(Optional.of(coordinatorId))
@@ -69,7 +69,7 @@ public record Webhook(
    *
    * @throws RefusedException with {@code NOT_FOUND} if there is none
    */
-  public static Webhook require(Entities state, String id) {
+  public static Webhook require(EntityLookup state, String id) {
     return state
         .find(Webhook.class, KIND + id)
         .orElseThrow(() -> RefusedException.notFound("webhookId", "there is no " + id));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.engine.CommandSender;
-import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.rules.AccountRules;
+import io.sealift.coordinator.query.ClusterStateReplica;
+import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountRole;
@@ -21,14 +21,14 @@ class AccessKeyUseTrackerTest {
     Account.StoredAccessKey key = new Account.StoredAccessKey("ak-host", "sealed", true);
     Account account =
         new Account(new AccountId("acme"), AccountRole.OPERATOR, List.of(key), Instant.EPOCH);
-    ClusterView view = new ClusterView();
+    ClusterStateReplica view = new ClusterStateReplica();
     view.apply(account.key(), account);
     List<AccountCommand.RecordKeyUses> sent = new ArrayList<>();
     CommandSender engine =
         (caller, trace, command, accessKeyId) -> {
           AccountCommand.RecordKeyUses uses = (AccountCommand.RecordKeyUses) command;
           sent.add(uses);
-          view.read(state -> AccountRules.recordUses(state, uses))
+          view.read(state -> AccountCommandValidator.recordUses(state, uses))
               .put()
               .forEach(use -> view.apply(use.key(), use));
           return new CompletableFuture<>();
@@ -36,7 +36,7 @@ class AccessKeyUseTrackerTest {
     AccessKeyUseTracker uses = new AccessKeyUseTracker();
 
     for (int minute = 0; minute < 150; minute++) {
-      uses.used(Identity.of(account, key), Instant.EPOCH.plusSeconds(60L * minute));
+      uses.used(CallerIdentity.of(account, key), Instant.EPOCH.plusSeconds(60L * minute));
       uses.flush(view, engine);
     }
 

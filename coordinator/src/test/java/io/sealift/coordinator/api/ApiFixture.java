@@ -22,7 +22,7 @@ import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.AccountId;
@@ -88,7 +88,7 @@ final class ApiFixture implements AutoCloseable {
     }
   }
 
-  final ClusterView view = new ClusterView();
+  final ClusterStateReplica view = new ClusterStateReplica();
   final FakeJournal cluster = new FakeJournal(view);
   final CompletionWaiter ends = new CompletionWaiter(view);
   final FakeEngine engine = new FakeEngine();

@@ -14,7 +14,7 @@ import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
@@ -27,7 +27,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.BandwidthCalendar;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.Problem;
@@ -47,7 +47,7 @@ final class ConsequencesTest extends ProblemsFixture {
     Image web = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     ReplicationRule all = ReplicationRule.DEFAULTS.withAllRegions(true);
     api.cluster.put(
-        new NameRecord(web.version().nameId(), 1, Optional.of(all), List.of(), empty()));
+        new ImageNameRecord(web.version().nameId(), 1, Optional.of(all), List.of(), empty()));
     api.cluster.put(
         new Version(
             web.version(),
@@ -84,7 +84,7 @@ final class ConsequencesTest extends ProblemsFixture {
   @Test
   void anOfflineSiteIsOneProblem() throws Exception {
     var report =
-        new FollowApi.HostReport(
+        new HostReportApi.HostReport(
             "m-web",
             WEST,
             "pve1",

@@ -2,10 +2,10 @@ package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
@@ -29,9 +29,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * at once, as if an agent had carried them out.
  */
 final class DecidingEngine implements FakeEngine.Decision {
-  private final ClusterView view;
-  private final JobDecider decider =
-      new JobDecider(
+  private final ClusterStateReplica view;
+  private final EngineDecider decider =
+      new EngineDecider(
           TestPolicies.defaults(Set.of(FakeJournal.EAST, FakeJournal.WEST)),
           new RandomIdSource(),
           TestSigner.SIGNER.verifier());
@@ -40,7 +40,7 @@ final class DecidingEngine implements FakeEngine.Decision {
   private final Set<String> written = new TreeSet<>();
 
   /** Begins with what the view holds now. */
-  DecidingEngine(ClusterView view) {
+  DecidingEngine(ClusterStateReplica view) {
     this.view = view;
     view.visit(state -> seeds.putAll(state.entities()));
   }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.query.Archive;
+import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An archive in memory. The first record is the newest. */
-final class FakeArchive implements Archive {
+final class FakeArchive implements JobArchive {
   final List<ArchivedWork> records = new CopyOnWriteArrayList<>();
 
   @Override

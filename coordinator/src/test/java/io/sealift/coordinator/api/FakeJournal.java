@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
@@ -16,12 +16,12 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.AccountRole;
@@ -50,9 +50,9 @@ final class FakeJournal {
   static final AccountId BOB = new AccountId("bob");
   static final long MIB = 1 << 20;
 
-  private final ClusterView view;
+  private final ClusterStateReplica view;
 
-  FakeJournal(ClusterView view) {
+  FakeJournal(ClusterStateReplica view) {
     this.view = view;
   }
 
@@ -101,7 +101,7 @@ final class FakeJournal {
         Optional.of(
             new PreparedSnapshot(
                 new SnapshotId(id),
-                new SealId("c-1"),
+                new DataKeyId("c-1"),
                 new WrappedKey(new KeyId("key-1"), 1, "d3JhcHBlZA=="))),
         Optional.empty(),
         0,

@@ -6,21 +6,21 @@ import static io.sealift.coordinator.api.FakeJournal.NOW;
 import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.sealift.coordinator.alibaba.ecs.EcsServices;
-import io.sealift.coordinator.alibaba.kms.KmsServices;
+import io.sealift.coordinator.alibaba.ecs.EcsActionContext;
+import io.sealift.coordinator.alibaba.kms.KmsActionContext;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ResourceGroup;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.CopyJobId;
@@ -46,17 +46,17 @@ final class GoodRequests {
 
   /** Every action that is served. */
   static Stream<ActionSpec> actions() {
-    ClusterView view = new ClusterView();
-    EcsServices ecs =
-        new EcsServices(
+    ClusterStateReplica view = new ClusterStateReplica();
+    EcsActionContext ecs =
+        new EcsActionContext(
             view,
             new ProgressAggregator(),
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
             new RandomIdSource());
-    KmsServices kms = new KmsServices(view, new CompletionWaiter(view), Optional.empty());
+    KmsActionContext kms = new KmsActionContext(view, new CompletionWaiter(view), Optional.empty());
 
-    return ApiActions.of(ecs, kms).all().stream();
+    return RpcActionRegistryFactory.of(ecs, kms).all().stream();
   }
 
   static void seed(FakeJournal cluster) {
@@ -74,7 +74,7 @@ final class GoodRequests {
     cluster.put(new KeyAlias(EAST, ALICE, "alias/old", new KeyId("key-1")));
     cluster.put(new ResourceGroup(ALICE, "rg-1", "web", NOW));
     cluster.put(
-        new Stack(
+        new RosStack(
             "stack-1",
             ALICE,
             EAST,

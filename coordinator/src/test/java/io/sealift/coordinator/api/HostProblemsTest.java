@@ -15,7 +15,7 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
@@ -25,7 +25,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.Build;
-import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.security.signature.AccessKey;
@@ -125,11 +125,11 @@ final class HostProblemsTest extends ProblemsFixture {
             Optional.empty(),
             Optional.empty());
     api.cluster.put(
-        new NameRecord(
+        new ImageNameRecord(
             WEB,
             3,
             Optional.empty(),
-            List.of(new NameRecord.WithdrawnBuild(3, build)),
+            List.of(new ImageNameRecord.WithdrawnBuild(3, build)),
             Optional.empty()));
     report("pve1", EAST, 3, true, "");
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.command.StackCommand.CreateStack;
+import io.sealift.coordinator.command.RosStackCommand.CreateStack;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.SignedRequest;

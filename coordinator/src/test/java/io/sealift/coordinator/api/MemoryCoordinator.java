@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.AdmissionDryRun;
+import io.sealift.coordinator.CopyDryRunPlanner;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.backup.FakeBranch;
 import io.sealift.coordinator.decision.MemoryEngine;
@@ -65,7 +65,7 @@ public final class MemoryCoordinator implements AutoCloseable {
       throw new IllegalStateException(e);
     }
     started.engine.decides(engine::decide);
-    started.dryRun = new AdmissionDryRun(policy, started.agents, () -> started.now);
+    started.dryRun = new CopyDryRunPlanner(policy, started.agents, () -> started.now);
     engine.restart(
         policy,
         (key, entity) -> {

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.DigestMismatch;
@@ -55,7 +55,7 @@ final class MismatchReportTest {
         image.with().imageId(new ImageId("m-copy")).region(WEST).snapshots(List.of(other)).build());
     api.engine.decides(
         (account, command) -> {
-          var report = (HealthCommand.ReportMismatch) command;
+          var report = (SnapshotRepairCommand.ReportMismatch) command;
           var reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
           api.cluster.put(new DigestMismatch(report.snapshotId(), reporter, api.now));
           return FakeEngine.accepted(report.snapshotId().value());

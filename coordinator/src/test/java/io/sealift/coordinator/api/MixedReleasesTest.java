@@ -18,7 +18,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.model.release.ReleaseNumber;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -87,7 +87,7 @@ final class MixedReleasesTest extends ProblemsFixture {
             .image("w", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT)
             .withVersion(web.version(1)));
     var report =
-        new FollowApi.HostReport(
+        new HostReportApi.HostReport(
             "web", EAST, "pve1", "e", true, Optional.of(1), Optional.empty(), Optional.of(OLD));
     api.cluster.put(new FollowingHost(web, ALICE, report, api.now));
 

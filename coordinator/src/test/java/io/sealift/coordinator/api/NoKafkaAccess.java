@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.access.KafkaAccess;
+import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
 import java.util.Optional;
@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** For an API without Kafka. */
-final class NoKafkaAccess implements KafkaAccess {
+final class NoKafkaAccess implements KafkaAccessProvisioner {
   volatile int generation = 1;
   volatile CompletionStage<Void> accessUpdate = CompletableFuture.allOf();
 

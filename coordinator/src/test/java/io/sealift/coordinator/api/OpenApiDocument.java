@@ -6,7 +6,7 @@ import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import com.networknt.schema.ValidationMessage;
-import io.sealift.coordinator.api.rest.MetaResource;
+import io.sealift.coordinator.api.rest.HealthAndOpenApiResource;
 import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +33,7 @@ final class OpenApiDocument {
   private OpenApiDocument() {}
 
   private static JsonNode read() {
-    try (InputStream file = MetaResource.class.getResourceAsStream("openapi.json")) {
+    try (InputStream file = HealthAndOpenApiResource.class.getResourceAsStream("openapi.json")) {
       return StrictJson.mapper().readTree(Objects.requireNonNull(file));
     } catch (IOException e) {
       throw new AssertionError(e);

@@ -10,7 +10,7 @@ import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ApiRoute;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class OversightTest extends ProblemsFixture {
   @Test
   void aRemedySaysWhoCanRunIt() throws Exception {
-    api.cluster.put(new UnknownStore(WEST));
+    api.cluster.put(new PreexistingSnapshotsMarker(WEST));
     assertThat(problem(BOB_KEY, ProblemCode.STORE_UNKNOWN).at("/remedy/purpose").asText())
         .endsWith("(ask an administrator)");
     assertThat(problem(ADMIN_KEY, ProblemCode.STORE_UNKNOWN).at("/remedy/purpose").asText())

@@ -16,9 +16,10 @@ import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
@@ -27,15 +28,14 @@ import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AgentId;
 import io.sealift.model.ClusterId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.api.BandwidthCalendar;
@@ -45,7 +45,7 @@ import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.message.LinkProbe;
+import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.authority.CertificateAuthority;
@@ -96,8 +96,9 @@ final class ProblemsTest extends ProblemsFixture {
             List.of(),
             List.of());
     api.cluster.put(
-        new NameRecord(web.version().nameId(), 1, Optional.of(all), List.of(), Optional.empty()));
-    api.cluster.put(new UnknownStore(WEST));
+        new ImageNameRecord(
+            web.version().nameId(), 1, Optional.of(all), List.of(), Optional.empty()));
+    api.cluster.put(new PreexistingSnapshotsMarker(WEST));
   }
 
   private void ring(RegionId region, Optional<KeyRingRecord.Problem> problem) {
@@ -153,7 +154,8 @@ final class ProblemsTest extends ProblemsFixture {
     Image web = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     ReplicationRule all = ReplicationRule.DEFAULTS.withAllRegions(true);
     api.cluster.put(
-        new NameRecord(web.version().nameId(), 1, Optional.of(all), List.of(), Optional.empty()));
+        new ImageNameRecord(
+            web.version().nameId(), 1, Optional.of(all), List.of(), Optional.empty()));
     api.cluster.put(
         new Version(
             web.version(),
@@ -220,7 +222,7 @@ final class ProblemsTest extends ProblemsFixture {
 
   @Test
   void aProblemKeepsItsStartWhileItLastsAndGetsANewOneWhenItReturns() throws Exception {
-    UnknownStore unknown = new UnknownStore(WEST);
+    PreexistingSnapshotsMarker unknown = new PreexistingSnapshotsMarker(WEST);
     api.cluster.put(unknown);
     assertThat(since(ProblemCode.STORE_UNKNOWN)).isEqualTo(NOW);
     pass(60, EAST, WEST);
@@ -349,7 +351,7 @@ final class ProblemsTest extends ProblemsFixture {
             .snapshot("s-web", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING)
             .withSource(
                 Optional.of(
-                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new SealId("c-1")))));
+                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new DataKeyId("c-1")))));
     api.cluster.job("j-web", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Preflight(NOW));
 
     assertThat(listed(ALICE_KEY)).containsExactly("LINK_CLOSED west/east");
@@ -373,8 +375,8 @@ final class ProblemsTest extends ProblemsFixture {
 
   private void probeWest(RegionId from, Optional<String> problem) {
     TestAgents.ControlPort port = TestAgents.ControlPort.UNUSED;
-    LinkProbe probe =
-        new LinkProbe(
+    LinkProbeResult probe =
+        new LinkProbeResult(
             WEST,
             port.certificateSha256(),
             port.endpoint(),

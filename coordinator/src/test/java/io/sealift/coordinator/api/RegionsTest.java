@@ -14,12 +14,12 @@ import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
-import io.sealift.model.SealId;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.api.ImageStatus;
@@ -60,7 +60,7 @@ final class RegionsTest extends WithApi {
   @Test
   void aRegionStaysWhenItsAgentsHaveLeft() throws Exception {
     api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
-    api.agents.left(new AgentName(EAST, new AgentId("east-1")));
+    api.agents.left(new QualifiedAgentId(EAST, new AgentId("east-1")));
 
     JsonNode regions = api.get("/v1/regions").json().path("regions");
     assertThat(regions.findValuesAsText("region")).containsExactly("east", "west");
@@ -118,7 +118,7 @@ final class RegionsTest extends WithApi {
         disk.prepared(
             new PreparedSnapshot(
                 disk.snapshotId(),
-                new SealId("c-1"),
+                new DataKeyId("c-1"),
                 new WrappedKey(new KeyId("key-1"), 1, "dmF1bHQ6djE6AAAA"))));
     api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     assertThat(api.get("/v1/regions").json().findValuesAsText("unprotectedImages"))

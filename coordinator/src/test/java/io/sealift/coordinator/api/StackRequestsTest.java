@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.command.StackCommand.CreateStack;
-import io.sealift.coordinator.command.StackCommand.OnFailure;
-import io.sealift.coordinator.command.StackCommand.StackRequest;
+import io.sealift.coordinator.command.RosStackCommand.CreateStack;
+import io.sealift.coordinator.command.RosStackCommand.OnFailure;
+import io.sealift.coordinator.command.RosStackCommand.StackRequest;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.Stack;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobKind;
@@ -207,7 +207,7 @@ final class StackRequestsTest {
         JobState.RUNNING,
         new TargetState.Creating(api.now));
     api.cluster.put(
-        new Stack(
+        new RosStack(
             "stack-1",
             FakeJournal.ALICE,
             FakeJournal.EAST,

@@ -3,8 +3,8 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.state.Stack;
-import io.sealift.coordinator.state.Stack.Rollback;
+import io.sealift.coordinator.state.RosStack;
+import io.sealift.coordinator.state.RosStack.Rollback;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -39,7 +39,7 @@ final class StackRoutesTest {
   private void stack(String number, JobState state, TargetState target, Rollback... rollback) {
     api.cluster.job("j-" + number, FakeJournal.ALICE, JobKind.COPY, state, target);
     api.cluster.put(
-        new Stack(
+        new RosStack(
             "stack-" + number,
             FakeJournal.ALICE,
             FakeJournal.EAST,

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.problem.BackupProblems;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Quota;
@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.HeadOfficeBackupParts;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.operations.backup.SealedBackup;
@@ -45,7 +45,7 @@ class ClusterBackupsTest {
   private static final RegionId SOUTH = new RegionId("south");
   @TempDir private Path home;
   private final RecoveryKey key = RecoveryKey.generate();
-  private final ClusterView view = new ClusterView();
+  private final ClusterStateReplica view = new ClusterStateReplica();
   private final FakeBackupSource source = new FakeBackupSource();
   private final FakeBranch branch = new FakeBranch(SOUTH);
   private Instant now = Instant.parse("2026-03-01T00:00:00Z");
@@ -133,10 +133,12 @@ class ClusterBackupsTest {
         .map(BackupApi.MachineBackupJson::keptAt)
         .containsExactly(List.of("south"), List.of("head office"));
     assertThat(
-            BackupParts.of(SealedBackup.read(Path.of(headOffice().file().orElseThrow())), key)
+            HeadOfficeBackupParts.of(
+                    SealedBackup.read(Path.of(headOffice().file().orElseThrow())), key)
                 .parts())
         .hasEntrySatisfying(
-            "key-ring-south", part -> assertThat(part.files()).containsKey(SavedKeyRings.CURRENT));
+            "key-ring-south",
+            part -> assertThat(part.files()).containsKey(KeyRingBackupBundler.CURRENT));
   }
 
   @Test
@@ -266,10 +268,12 @@ class ClusterBackupsTest {
 
     rounds(8);
 
-    BackupParts saved =
-        BackupParts.of(SealedBackup.read(Path.of(headOffice().file().orElseThrow())), next);
+    HeadOfficeBackupParts saved =
+        HeadOfficeBackupParts.of(
+            SealedBackup.read(Path.of(headOffice().file().orElseThrow())), next);
     byte[] ring =
-        Objects.requireNonNull(saved.parts().get("key-ring-south")).bytes(SavedKeyRings.CURRENT);
+        Objects.requireNonNull(saved.parts().get("key-ring-south"))
+            .bytes(KeyRingBackupBundler.CURRENT);
     assertThat(SealedBackup.read("ring", ring).isFor(next.publicHalf())).isTrue();
   }
 

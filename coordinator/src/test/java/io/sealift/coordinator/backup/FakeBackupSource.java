@@ -1,7 +1,7 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.operations.backup.BackupContents;
-import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.HeadOfficeBackupParts;
 import io.sealift.operations.backup.SealedBackup;
 import java.io.IOException;
 import java.util.Map;
@@ -20,7 +20,7 @@ public final class FakeBackupSource implements BackupSource {
   @Override
   public SealedBackup.Content withJournal(Map<String, BackupContents> parts) {
     return plain ->
-        new BackupParts(parts)
+        new HeadOfficeBackupParts(parts)
             .writeTo(
                 plain,
                 output -> {

@@ -36,7 +36,7 @@ class JournalBackupFormatTest {
 
   private static byte[] written() throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    BackupWriter writer = new BackupWriter(file);
+    JournalBackupWriter writer = new JournalBackupWriter(file);
     for (ProducerRecord<String, byte @Nullable []> record : RECORDS) {
       writer.write(record.key(), record.value(), record.headers());
     }
@@ -45,7 +45,7 @@ class JournalBackupFormatTest {
   }
 
   private long read(byte[] content) throws IOException {
-    return BackupReader.read("backup", new ByteArrayInputStream(content), record -> {});
+    return JournalBackupReader.read("backup", new ByteArrayInputStream(content), record -> {});
   }
 
   @Test
@@ -54,7 +54,7 @@ class JournalBackupFormatTest {
 
     assertThat(written()).isEqualTo(Files.readAllBytes(GOLDEN));
     assertThat(
-            BackupReader.read(
+            JournalBackupReader.read(
                 "golden", new ByteArrayInputStream(Files.readAllBytes(GOLDEN)), found::add))
         .isEqualTo(RECORDS.size());
     assertThat(found)

@@ -47,7 +47,7 @@ class JournalRestoreTest {
 
   private static JournalRestore backup(Entry... entries) throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    BackupWriter writer = new BackupWriter(file);
+    JournalBackupWriter writer = new JournalBackupWriter(file);
     for (Entry entry : entries) {
       String value = entry.value();
       writer.write(
@@ -144,7 +144,7 @@ class JournalRestoreTest {
 
   @Test
   void aRestoreThatACoordinatorHasFencedSaysSo() {
-    JournalTopic journal = new JournalTopic(KafkaSettings.of("localhost:1"));
+    JournalTopicClient journal = new JournalTopicClient(KafkaSettings.of("localhost:1"));
 
     assertThat(
             journal.failure(

@@ -2,7 +2,7 @@ package io.sealift.coordinator.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.model.AgentId;
@@ -29,7 +29,7 @@ class ClusterCertificatesTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final Duration YEAR = Duration.ofDays(365);
 
-  private final ClusterView view = TestRegions.view(SOUTH);
+  private final ClusterStateReplica view = TestRegions.view(SOUTH);
   private final AuthoritySettings own;
   private final ClusterCertificates certificates;
   private final CertificateAuthority foreign;

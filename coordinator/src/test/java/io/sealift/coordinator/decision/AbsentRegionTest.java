@@ -7,16 +7,16 @@ import static io.sealift.coordinator.decision.FakeRegions.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.lifecycle.SnapshotHealth;
+import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
-import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -50,7 +50,7 @@ class AbsentRegionTest {
   }
 
   private void lose(Image image) {
-    new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
+    new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
         .markLost(cluster.state.snapshot(image.snapshots().get(0)).orElseThrow());
   }
 
@@ -187,7 +187,8 @@ class AbsentRegionTest {
     web.recover(WEST);
 
     assertThat(web.availableIn(WEST)).containsExactly(1, 2);
-    assertThat(cluster.target(copy.jobId(), WEST).hop().map(SourceOverride::via)).contains(SOUTH);
+    assertThat(cluster.target(copy.jobId(), WEST).hop().map(CopySourceOverride::via))
+        .contains(SOUTH);
   }
 
   @Test

@@ -8,14 +8,14 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.StackCommand.CreateStack;
-import io.sealift.coordinator.command.StackCommand.OnFailure;
-import io.sealift.coordinator.command.StackCommand.StackRequest;
+import io.sealift.coordinator.command.RosStackCommand.CreateStack;
+import io.sealift.coordinator.command.RosStackCommand.OnFailure;
+import io.sealift.coordinator.command.RosStackCommand.StackRequest;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.Stack;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
@@ -131,7 +131,7 @@ class ArchiveTest {
 
     cluster.pass(Duration.ofDays(31));
 
-    Stack found = cluster.state.find(Stack.class, Stack.KIND + stack).orElseThrow();
+    RosStack found = cluster.state.find(RosStack.class, RosStack.KIND + stack).orElseThrow();
     assertThat(cluster.state.job(found.jobId())).isPresent();
   }
 

@@ -11,10 +11,10 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.query.ImageNameReader;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.NameQuery;
-import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
@@ -79,8 +79,8 @@ class ComingVersionTest {
                 agents.recordRegistration(
                     TestAgents.agent("a-" + region, region, 4, 4, cluster.now), cluster.now));
     ProgressAggregator progress = new ProgressAggregator();
-    NameReader reader =
-        new NameReader(
+    ImageNameReader reader =
+        new ImageNameReader(
             new CatalogReader(progress, agents),
             new JobReader(progress, agents, Duration.ZERO),
             cluster.policy.catalog());

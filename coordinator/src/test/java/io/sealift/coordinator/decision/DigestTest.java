@@ -13,15 +13,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.ImportComparison;
+import io.sealift.coordinator.rules.ImportVersionMatcher;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestDigests;
@@ -79,7 +79,7 @@ class DigestTest {
   }
 
   private Optional<Integer> upToDate(ImportRequest request) {
-    return new ImportComparison(state, ACME, request, image -> true)
+    return new ImportVersionMatcher(state, ACME, request, image -> true)
         .verdict()
         .version()
         .map(VersionId::number);
@@ -140,7 +140,7 @@ class DigestTest {
 
     assertThat(find(ACME, "web@" + digest("a"))).isEqualTo(1);
     assertThat(
-            new ImportComparison(state, ACME, request("web", "s"), image -> true)
+            new ImportVersionMatcher(state, ACME, request("web", "s"), image -> true)
                 .verdict()
                 .outcome())
         .isEqualTo(ImportAnswer.Outcome.CONTINUES);
@@ -303,7 +303,7 @@ class DigestTest {
 
     web.run(VersionAction.RELEASE, "web:2");
     assertThat(web.latest()).isEqualTo(3);
-    assertThat(NameRecord.of(state, WEB).withdrawn()).isEmpty();
+    assertThat(ImageNameRecord.of(state, WEB).withdrawn()).isEmpty();
   }
 
   @Test
@@ -402,7 +402,7 @@ class DigestTest {
     assertThat(web.refusal(TestName.change(VersionAction.WITHDRAW, bad)))
         .contains("no such version");
 
-    Command withdraw = new NameCommand.ChangeVersion(bad, VersionAction.WITHDRAW, true);
+    Command withdraw = new ImageVersionCommand.ChangeVersion(bad, VersionAction.WITHDRAW, true);
     web.run(withdraw);
     web.run(withdraw);
 
@@ -414,12 +414,12 @@ class DigestTest {
 
   @Test
   void aNameRemembersOnlyItsLastWithdrawals() {
-    NameRecord named = NameRecord.of(state, WEB);
-    for (int number = 1; number <= NameRecord.MAX_WITHDRAWN + 1; number++) {
+    ImageNameRecord named = ImageNameRecord.of(state, WEB);
+    for (int number = 1; number <= ImageNameRecord.MAX_WITHDRAWN + 1; number++) {
       named = named.withWithdrawn(number, Stream.of(request("web", "v" + number).build()));
     }
 
-    assertThat(named.withdrawn()).hasSize(NameRecord.MAX_WITHDRAWN);
+    assertThat(named.withdrawn()).hasSize(ImageNameRecord.MAX_WITHDRAWN);
     assertThat(named.hasWithdrawn(1)).isFalse();
     assertThat(named.hasWithdrawn(2)).isTrue();
   }

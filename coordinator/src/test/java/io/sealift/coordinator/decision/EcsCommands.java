@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
-import io.sealift.coordinator.alibaba.rpc.DocumentedErrors;
+import io.sealift.coordinator.alibaba.rpc.RpcErrorMapper;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.CatalogCommand.ModifyImage;
@@ -80,7 +80,7 @@ final class EcsCommands {
   }
 
   static RpcException error(Command command, Refusal refusal) {
-    return DocumentedErrors.of(AlibabaProduct.ECS, action(command), refusal);
+    return RpcErrorMapper.of(AlibabaProduct.ECS, action(command), refusal);
   }
 
   static ServiceError serviceError(Command command, Refusal refusal) {

@@ -14,7 +14,7 @@ import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
 import io.sealift.coordinator.decision.message.TaskMessageFactory;
-import io.sealift.coordinator.decision.message.TaskTickets;
+import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
@@ -30,11 +30,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.api.ImportRequest;
@@ -85,7 +85,7 @@ final class FakeRegions {
   Changes last = new Changes(state, now);
   final EnginePolicy policy;
   private final Map<String, TransferTicket> signed = new HashMap<>();
-  private JobDecider decider;
+  private EngineDecider decider;
   Consumer<ReportMessage> reports = this::report;
   int drawn;
   IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
@@ -96,7 +96,7 @@ final class FakeRegions {
 
   FakeRegions(EnginePolicy policy) {
     this.policy = policy;
-    this.decider = new JobDecider(policy, this::next, TestSigner.SIGNER.verifier());
+    this.decider = new EngineDecider(policy, this::next, TestSigner.SIGNER.verifier());
     claim();
   }
 
@@ -104,13 +104,13 @@ final class FakeRegions {
     return ids.next();
   }
 
-  JobDecider decider() {
+  EngineDecider decider() {
     return decider;
   }
 
   /** Another coordinator decides from now on. It knows the journal, but no agent yet. */
   void takeOver(EnginePolicy settings) {
-    decider = new JobDecider(settings, this::next, TestSigner.SIGNER.verifier());
+    decider = new EngineDecider(settings, this::next, TestSigner.SIGNER.verifier());
     claim();
   }
 
@@ -126,7 +126,8 @@ final class FakeRegions {
     last = changes;
     events.addAll(changes.events());
     changes.records().forEach((key, entity) -> journal.add(Map.entry(key, entity)));
-    var tickets = new TaskTickets(this::sign, now.plus(clockError), EnginePolicy.TICKET_VALIDITY);
+    var tickets =
+        new TaskTicketIssuer(this::sign, now.plus(clockError), EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory writer = new TaskMessageFactory(state, tickets, TestSigner.SIGNER);
     changes.tasks().forEach(task -> writer.of(task).ifPresent(tasks::add));
   }
@@ -285,7 +286,9 @@ final class FakeRegions {
 
   PreparedSnapshot prepared(SnapshotId id) {
     return new PreparedSnapshot(
-        id, new SealId(SealId.PREFIX + next()), new WrappedKey(new KeyId("key-1"), 1, "wrapped"));
+        id,
+        new DataKeyId(DataKeyId.PREFIX + next()),
+        new WrappedKey(new KeyId("key-1"), 1, "wrapped"));
   }
 
   SegmentReceipt receipt(int segment, AttemptId attempt, long plainBytes) {

@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.rules.ImportComparison;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
+import io.sealift.coordinator.rules.ImportVersionMatcher;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
@@ -32,7 +32,7 @@ import io.sealift.protocol.api.ImportRequestBuilder;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.CopySegment;
@@ -86,7 +86,7 @@ class FaultySourceTest {
   }
 
   private void readerReports(String accessKey) {
-    cluster.done(ACME, new HealthCommand.ReportMismatch(disk, accessKey));
+    cluster.done(ACME, new SnapshotRepairCommand.ReportMismatch(disk, accessKey));
   }
 
   @ParameterizedTest
@@ -150,12 +150,14 @@ class FaultySourceTest {
                     .map(each -> new ImportRequest.Disk(each.geometry().sizeBytes(), each.digest()))
                     .toList())
             .build();
-    assertThat(new ImportComparison(cluster.state, ACME, again, image -> true).verdict().version())
+    assertThat(
+            new ImportVersionMatcher(cluster.state, ACME, again, image -> true).verdict().version())
         .contains(image.version());
 
     readerReports("ak-host");
 
-    assertThat(new ImportComparison(cluster.state, ACME, again, image -> true).verdict().version())
+    assertThat(
+            new ImportVersionMatcher(cluster.state, ACME, again, image -> true).verdict().version())
         .isEmpty();
   }
 
@@ -282,7 +284,8 @@ class FaultySourceTest {
     VerifySnapshots check = cluster.take(VerifySnapshots.class);
     Snapshot whole = cluster.state.snapshot(disk).orElseThrow();
     assertThat(check.snapshots())
-        .containsExactly(SnapshotCheck.of(whole.committed().orElseThrow(), whole.digest()));
+        .containsExactly(
+            SnapshotVerificationRange.of(whole.committed().orElseThrow(), whole.digest()));
 
     world.answer(check, true);
     assertThat(reports()).hasSize(1);
@@ -310,7 +313,7 @@ class FaultySourceTest {
 
   @Test
   void theReportsOfOneAccountAreLimitedAndDoNotDisplaceThoseOfOthers() {
-    cluster.done(BOLD, new HealthCommand.ReportMismatch(disk, "ak-bold"));
+    cluster.done(BOLD, new SnapshotRepairCommand.ReportMismatch(disk, "ak-bold"));
     cluster.pass(Duration.ofSeconds(1));
 
     IntStream.range(0, 1_001).forEach(key -> readerReports("ak-" + key));

@@ -6,13 +6,13 @@ import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,8 @@ class FollowersTest {
   }
 
   private static Command report(RegionId region, String host, String error) {
-    return new NameCommand.ReportHost(
-        new FollowApi.HostReport(
+    return new ImageVersionCommand.ReportHost(
+        new HostReportApi.HostReport(
             "web",
             region,
             host,
@@ -54,7 +54,8 @@ class FollowersTest {
     web.run(report(SOUTH, "b", "third"));
     assertThat(hosts()).containsExactly("a: second", "b: third");
     var removal =
-        new NameCommand.RemoveHost(new FollowApi.HostRemoval("web", NORTH, "a", Optional.empty()));
+        new ImageVersionCommand.RemoveHost(
+            new HostReportApi.HostRemoval("web", NORTH, "a", Optional.empty()));
 
     web.run(removal);
     web.administer(new RegionCommand.RemoveRegion(SOUTH.value(), false));
@@ -74,7 +75,7 @@ class FollowersTest {
   @Test
   void aVersionThatCannotExistIsRefusedAndNotFound() {
     var report =
-        new FollowApi.HostReport(
+        new HostReportApi.HostReport(
             "web",
             NORTH,
             "a",
@@ -84,7 +85,7 @@ class FollowersTest {
             Optional.empty(),
             Optional.of(ProgramRelease.CURRENT));
 
-    assertThat(web.refusal(new NameCommand.ReportHost(report))).contains("must be 1 to");
+    assertThat(web.refusal(new ImageVersionCommand.ReportHost(report))).contains("must be 1 to");
     assertThat(web.versions.find(0)).isEmpty();
   }
 
@@ -119,7 +120,7 @@ class FollowersTest {
       web.cluster.command(ACME, report(NORTH, "host-" + n, error));
     }
     var padded =
-        new FollowApi.HostReport(
+        new HostReportApi.HostReport(
             "web:" + "1".repeat(60_000),
             SOUTH,
             "a",
@@ -131,7 +132,8 @@ class FollowersTest {
 
     assertThat(web.refusal(report(NORTH, "one-more", error)))
         .contains("account acme in " + NORTH, "512 KiB");
-    assertThat(web.refusal(new NameCommand.ReportHost(padded))).contains("without a version");
+    assertThat(web.refusal(new ImageVersionCommand.ReportHost(padded)))
+        .contains("without a version");
     web.run(report(NORTH, "host-7", "shorter"));
     web.run(report(SOUTH, "other", error));
   }

@@ -3,7 +3,7 @@ package io.sealift.coordinator.decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.problem.FuzzedProblems;
@@ -17,12 +17,12 @@ import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TextSanitizer;
@@ -109,7 +109,7 @@ public final class FuzzedEngine {
     return ((ReportMessage.TargetPrepared) HISTORY.get(0).report()).snapshots().get(0).snapshotId();
   }
 
-  public static CatalogText validCatalog() {
+  public static SerializedCatalogEntry validCatalog() {
     return HISTORY.stream()
         .map(Moment::report)
         .filter(ReportMessage.ManifestPage.class::isInstance)
@@ -170,9 +170,10 @@ public final class FuzzedEngine {
   }
 
   /** Empty if the engine refuses the report. */
-  public static Optional<String> host(FollowApi.HostReport report) {
+  public static Optional<String> host(HostReportApi.HostReport report) {
     FakeRegions cluster = cluster(afterTheCopy());
-    CommandOutcome outcome = cluster.command(FakeRegions.ACME, new NameCommand.ReportHost(report));
+    CommandOutcome outcome =
+        cluster.command(FakeRegions.ACME, new ImageVersionCommand.ReportHost(report));
     goOn(cluster, new LiveAgents(), new ProgressAggregator());
     return outcome.subject();
   }

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
-import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.rules.ReadSourceSelector;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -103,7 +103,7 @@ class HoldsTest {
     hold(web.image(1, SOUTH));
     assertThat(web.refusal(TestName.delete("web", Optional.empty(), true))).contains(HELD);
 
-    web.run(NameCommand.VersionAction.WITHDRAW, "web:1");
+    web.run(ImageVersionCommand.VersionAction.WITHDRAW, "web:1");
     web.recover(SOUTH);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
@@ -168,7 +168,7 @@ class HoldsTest {
   @Test
   void holdsAreLimited() {
     assertThat(web.refusal(add(first, "/a\nb"))).contains("printable");
-    for (int i = 0; i < HoldRules.MAX_FOR_IMAGE; i++) {
+    for (int i = 0; i < HoldValidator.MAX_FOR_IMAGE; i++) {
       Hold hold =
           new Hold(
               "h-" + i,

@@ -9,18 +9,18 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.StackCommand.CreateStack;
-import io.sealift.coordinator.command.StackCommand.DeleteStack;
-import io.sealift.coordinator.command.StackCommand.KeptImages;
-import io.sealift.coordinator.command.StackCommand.OnFailure;
-import io.sealift.coordinator.command.StackCommand.StackRequest;
+import io.sealift.coordinator.command.RosStackCommand.CreateStack;
+import io.sealift.coordinator.command.RosStackCommand.DeleteStack;
+import io.sealift.coordinator.command.RosStackCommand.KeptImages;
+import io.sealift.coordinator.command.RosStackCommand.OnFailure;
+import io.sealift.coordinator.command.RosStackCommand.StackRequest;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
-import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.SnapshotId;
@@ -55,7 +55,7 @@ class IndexOrderTest {
     return states;
   }
 
-  private Stack stack(String name, Optional<Integer> timeoutMinutes) {
+  private RosStack stack(String name, Optional<Integer> timeoutMinutes) {
     var copy = copy(name, TestImages.twin(cluster, image), to(SOUTH));
     var request =
         new StackRequest(
@@ -68,7 +68,7 @@ class IndexOrderTest {
             Map.of(),
             Optional.empty());
     String id = cluster.command(ACME, new CreateStack(request)).subject().orElseThrow();
-    return cluster.state.find(Stack.class, Stack.KIND + id).orElseThrow();
+    return cluster.state.find(RosStack.class, RosStack.KIND + id).orElseThrow();
   }
 
   private void putInGroup(SnapshotId id) {
@@ -88,13 +88,13 @@ class IndexOrderTest {
 
     for (ClusterState state : states()) {
       assertThat(state.stacks().dueBefore(Instant.MAX))
-          .map(Stack::name)
+          .map(RosStack::name)
           .containsExactly("cancelled", "early", "late");
       assertThat(state.stacks().dueBefore(cluster.now.plus(Duration.ofMinutes(20))))
-          .map(Stack::name)
+          .map(RosStack::name)
           .containsExactly("cancelled", "early");
       assertThat(state.stacks().deletedBefore(Instant.MAX))
-          .map(Stack::name)
+          .map(RosStack::name)
           .containsExactly("deleted");
     }
   }
@@ -105,7 +105,7 @@ class IndexOrderTest {
     for (int i = 0; i < EnginePolicy.STACKS_AT_ONCE; i++) {
       skipped.add(stack("skipped-" + i, Optional.of(10)).key());
     }
-    Stack last = stack("last", Optional.of(20));
+    RosStack last = stack("last", Optional.of(20));
     Instant later = cluster.now.plus(Duration.ofMinutes(21));
 
     assertThat(cluster.decider().due(new Changes(cluster.state, later), later, skipped::contains))

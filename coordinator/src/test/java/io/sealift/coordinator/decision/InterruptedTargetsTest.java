@@ -19,7 +19,7 @@ import io.sealift.model.KeyId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CommittedSnapshot;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -113,10 +113,10 @@ class InterruptedTargetsTest {
   void aManifestOfALargerDiskFailsItsTarget() {
     Image copy = copiedAfterBackup(1);
     SnapshotId id = copy.snapshots().get(0);
-    FoundSnapshot found = Objects.requireNonNull(stores.manifests.get(id));
+    DiscoveredSnapshot found = Objects.requireNonNull(stores.manifests.get(id));
     stores.manifests.put(
         id,
-        new FoundSnapshot(
+        new DiscoveredSnapshot(
             SnapshotGeometry.ofSize(1L << 30),
             found.digest(),
             found.prepared(),
@@ -178,7 +178,7 @@ class InterruptedTargetsTest {
   @ValueSource(ints = {0, -400})
   void aStoreFromBeforeARepairGivesTheImageItsOldDisk(int jump) {
     Image copy = copiedAfterBackup(0);
-    FoundSnapshot old = Objects.requireNonNull(stores.manifests.get(copy.snapshots().get(0)));
+    DiscoveredSnapshot old = Objects.requireNonNull(stores.manifests.get(copy.snapshots().get(0)));
     cluster.drawn += jump;
     stores.delete(stores.repaired(copy).snapshots().get(0));
     stores.putBack(SOUTH, old);

@@ -7,7 +7,7 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.rules.JoinedMachineKeys;
+import io.sealift.coordinator.rules.JoinedMachineAccessKeys;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.JoinTokens;
@@ -127,7 +127,7 @@ class JoinedKeysTest {
 
   @Test
   void afterARestoreTheDefaultGivesNoMoreThanTheSiteHas() {
-    JoinedMachineKeys keys = new JoinedMachineKeys(web.cluster.state, SOUTH);
+    JoinedMachineAccessKeys keys = new JoinedMachineAccessKeys(web.cluster.state, SOUTH);
     AccountId caller = new AccountId("another");
     replace();
     assertThat(keys.defaultAccount(caller)).isEmpty();
@@ -140,7 +140,7 @@ class JoinedKeysTest {
 
   @Test
   void theLastChoiceIsTheDefaultAlsoAfterAReplacement() {
-    JoinedMachineKeys keys = new JoinedMachineKeys(web.cluster.state, SOUTH);
+    JoinedMachineAccessKeys keys = new JoinedMachineAccessKeys(web.cluster.state, SOUTH);
     AccountId caller = new AccountId("another");
     assertThat(keys.defaultAccount(caller)).contains(caller);
     token("first", Optional.of(OWNER));
@@ -205,7 +205,7 @@ class JoinedKeysTest {
     }
 
     assertThat(
-            new JoinedMachineKeys(web.cluster.state, SOUTH)
+            new JoinedMachineAccessKeys(web.cluster.state, SOUTH)
                 .defaultAccount(new AccountId("another")))
         .contains(Account.FIRST_ADMINISTRATOR);
     assertThat(use("first", "again", "")).contains("unknown");

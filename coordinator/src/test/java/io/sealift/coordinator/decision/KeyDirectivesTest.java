@@ -3,14 +3,14 @@ package io.sealift.coordinator.decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.key.KeyDirectives;
+import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AgentId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.KeyDescription;
@@ -49,7 +49,7 @@ class KeyDirectivesTest {
                 new KeyRingRecord.Problem(
                     KeyRingCondition.MISSING, new AgentId("south-1"), "gone"))));
 
-    assertThat(KeyDirectives.changed(changes))
+    assertThat(KeyDirectiveFactory.changed(changes))
         .singleElement()
         .isInstanceOf(DirectiveMessage.KeyRingAccepted.class);
   }
@@ -62,9 +62,9 @@ class KeyDirectivesTest {
     WrappedKey underVault = new WrappedKey(new KeyId("key-1"), 1, "dmF1bHQ6djE6AAAA");
 
     changes.put(
-        disk.prepared(new PreparedSnapshot(disk.snapshotId(), new SealId("c-1"), underVault)));
+        disk.prepared(new PreparedSnapshot(disk.snapshotId(), new DataKeyId("c-1"), underVault)));
 
-    assertThat(KeyDirectives.changed(changes))
+    assertThat(KeyDirectiveFactory.changed(changes))
         .singleElement()
         .isInstanceOfSatisfying(
             DirectiveMessage.KeyRingAccepted.class, ring -> assertThat(ring.needsVault()).isTrue());

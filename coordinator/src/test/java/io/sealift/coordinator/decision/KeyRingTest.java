@@ -12,11 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.key.KeyDirectives;
+import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
@@ -27,18 +27,18 @@ import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
-import io.sealift.model.SealId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.KeyDescription;
-import io.sealift.protocol.message.KeyRingFindings;
-import io.sealift.protocol.message.KeyRingFindings.MissingKey;
+import io.sealift.protocol.message.KeyRingDifferences;
+import io.sealift.protocol.message.KeyRingDifferences.MissingKey;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.PreparedSnapshot;
@@ -63,7 +63,7 @@ class KeyRingTest {
   private static final AccountId ROOT = new AccountId("root");
   private static final AgentId AGENT = new AgentId("agent-a");
   private static final KeyRingId RING = new KeyRingId("kr-1");
-  private static final KeyRingFindings IN_ORDER = ring(RING);
+  private static final KeyRingDifferences IN_ORDER = ring(RING);
 
   private final FakeRegions cluster = new FakeRegions();
   private KeyId key;
@@ -93,7 +93,7 @@ class KeyRingTest {
     PreparedSnapshot prepared =
         new PreparedSnapshot(
             task.snapshots().get(0).snapshotId(),
-            new SealId(SealId.PREFIX + version),
+            new DataKeyId(DataKeyId.PREFIX + version),
             new WrappedKey(key, version, "wrapped"));
     cluster.report(
         new ReportMessage.TargetPrepared(task.head(), cluster.attempt(), AGENT, List.of(prepared)));
@@ -102,15 +102,15 @@ class KeyRingTest {
     return cluster.image(cluster.target(job, NORTH));
   }
 
-  private static KeyRingFindings ring(KeyRingId id, MissingKey... missing) {
-    return new KeyRingFindings(id, List.of(missing), List.of(), List.of());
+  private static KeyRingDifferences ring(KeyRingId id, MissingKey... missing) {
+    return new KeyRingDifferences(id, List.of(missing), List.of(), List.of());
   }
 
-  private KeyRingFindings outdated() {
+  private KeyRingDifferences outdated() {
     return ring(RING, new MissingKey(key, List.of(2)));
   }
 
-  private KeyRingFindings newer(KeyState state, long revision) {
+  private KeyRingDifferences newer(KeyState state, long revision) {
     KeyDescription described =
         new KeyDescription(
             key,
@@ -124,10 +124,10 @@ class KeyRingTest {
                 .filter(at -> state == KeyState.PENDING_DELETION),
             Optional.of(new KeyRotation(List.of(cluster.now), Optional.empty(), Optional.empty())),
             revision);
-    return new KeyRingFindings(RING, List.of(), List.of(), List.of(described));
+    return new KeyRingDifferences(RING, List.of(), List.of(), List.of(described));
   }
 
-  private void report(AgentId agent, KeyRingFindings ring) {
+  private void report(AgentId agent, KeyRingDifferences ring) {
     cluster.report(
         new KeyRingChecked(
             agent,
@@ -174,12 +174,13 @@ class KeyRingTest {
     cluster.state.entities().forEach(forward::apply);
     cluster.state.entities().descendingMap().forEach(backward::apply);
     for (ClusterState state : List.of(cluster.state, forward, backward)) {
-      assertThat(ids.stream().map(id -> ImageStatuses.of(state, state.image(id).orElseThrow())))
+      assertThat(
+              ids.stream().map(id -> ImageStatusResolver.of(state, state.image(id).orElseThrow())))
           .containsExactly(expected);
       for (ImageStatus status : ImageStatus.values()) {
         assertThat(
                 state.images().seenBy(ACME, NORTH, Set.of(ImageIndex.Relation.OWN), Set.of(status)))
-            .allMatch(image -> ImageStatuses.of(state, image) == status)
+            .allMatch(image -> ImageStatusResolver.of(state, image) == status)
             .hasSize(Collections.frequency(List.of(expected), status));
       }
     }
@@ -345,7 +346,7 @@ class KeyRingTest {
 
   @Test
   void aKeyThatTheRingHasDestroyedIsGoneButTheRingIsInOrder() {
-    report(AGENT, new KeyRingFindings(RING, List.of(), List.of(key), List.of()));
+    report(AGENT, new KeyRingDifferences(RING, List.of(), List.of(key), List.of()));
     report(AGENT, newer(KeyState.DISABLED, 9));
 
     assertStatuses(ImageStatus.AVAILABLE, ImageStatus.KEY_MISSING, ImageStatus.KEY_MISSING);
@@ -361,13 +362,13 @@ class KeyRingTest {
   void agentsMayDestroyKeysOnlyAfterTheRestoreIsConfirmed() {
     Changes changes = new Changes(cluster.state, cluster.now);
     changes.put(new Restore(cluster.now, List.of(NORTH), false, 0, Optional.empty()));
-    assertThat(KeyDirectives.all(cluster.state))
+    assertThat(KeyDirectiveFactory.all(cluster.state))
         .endsWith(
             new KeyRingAccepted(
                 NORTH, Optional.of(RING), Optional.empty(), true, false, true, List.of(), false));
 
     changes.remove(Restore.KEY);
-    assertThat(KeyDirectives.changed(changes))
+    assertThat(KeyDirectiveFactory.changed(changes))
         .containsExactly(
             new KeyRingAccepted(
                 NORTH, Optional.of(RING), Optional.empty(), true, true, true, List.of(), false));

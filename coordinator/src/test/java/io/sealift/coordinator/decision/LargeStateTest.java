@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.sealift.coordinator.TestCommands;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.lifecycle.CommitBatch;
+import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionTraffic;
@@ -228,7 +228,7 @@ class LargeStateTest {
       assertThat(cluster.snapshot(target).status()).isEqualTo(Snapshot.Status.CREATING);
       commit.snapshots().forEach(each -> committed.add(each.plan().snapshotId()));
       cluster.perform(commit);
-      assertThat(cluster.last.records()).hasSizeLessThan(CommitBatch.MAX_SEGMENTS + 20);
+      assertThat(cluster.last.records()).hasSizeLessThan(SnapshotCommitBatch.MAX_SEGMENTS + 20);
       cluster.perform(commit); // Told twice, it counts once.
     }
 

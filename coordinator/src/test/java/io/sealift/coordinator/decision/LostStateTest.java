@@ -10,7 +10,7 @@ import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.CatalogReader;
-import io.sealift.coordinator.query.RestoreReader;
+import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JournalRevision;
@@ -24,11 +24,11 @@ import io.sealift.protocol.api.RestoreJson;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SignedPosition;
-import io.sealift.protocol.view.DecisionStamp;
-import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.message.SignedJournalPosition;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.security.ticket.TextSigner;
 import java.time.Duration;
 import java.util.List;
@@ -67,11 +67,12 @@ class LostStateTest {
   }
 
   /** Returns what a site has after so many further decisions. */
-  private SignedPosition decide(int count) {
+  private SignedJournalPosition decide(int count) {
     JournalRevision last = JournalRevision.of(cluster.state);
     changes().put(new JournalRevision(last.term(), last.revision() + count));
     JournalPosition end = JournalRevision.history(cluster.state).end();
-    return new SignedPosition(end, TestSigner.SIGNER.sign(SignedPosition.PURPOSE, end.text()));
+    return new SignedJournalPosition(
+        end, TestSigner.SIGNER.sign(SignedJournalPosition.PURPOSE, end.text()));
   }
 
   private void rollBack(Map<String, Entity> files) {
@@ -79,7 +80,7 @@ class LostStateTest {
     start(JournalPosition.START);
   }
 
-  private boolean alarms(SignedPosition seen) {
+  private boolean alarms(SignedJournalPosition seen) {
     Changes changes = changes();
     cluster.decider().positionShown(changes, SOUTH, seen, cluster.now);
     return !changes.isEmpty();
@@ -90,8 +91,8 @@ class LostStateTest {
     cluster.done(ADMIN, CONFIRM);
   }
 
-  private SignedPosition noticeARollback() {
-    SignedPosition seen = decide(1);
+  private SignedJournalPosition noticeARollback() {
+    SignedJournalPosition seen = decide(1);
     rollBack(older);
     assertThat(alarms(seen)).isTrue();
     return seen;
@@ -99,14 +100,14 @@ class LostStateTest {
 
   @Test
   void olderFilesAreNoticedAlsoAfterMoreDecisionsAndRestarts() {
-    SignedPosition seen = decide(1);
+    SignedJournalPosition seen = decide(1);
     rollBack(older);
     decide(500);
     start(JournalPosition.START);
 
     assertThat(alarms(seen)).isTrue();
 
-    RestoreJson shown = new RestoreReader(cluster.state).read();
+    RestoreJson shown = new RestoreStatusReader(cluster.state).read();
     assertThat(shown.confirmed()).isFalse();
     assertThat(shown.loss().orElseThrow()).contains("region " + SOUTH);
     assertThat(shown.accessKeys()).anyMatch(key -> key.accessKeyId().equals("ak-stolen"));
@@ -124,7 +125,7 @@ class LostStateTest {
 
   @Test
   void noNumberOfTakeoversRaisesAnAlarm() {
-    SignedPosition seen = decide(1);
+    SignedJournalPosition seen = decide(1);
     for (int count = 0; count < 2 * JournalHistory.MOST_TERMS; count++) {
       start(decide(count % 2).position());
       assertThat(alarms(seen)).isFalse();
@@ -134,7 +135,7 @@ class LostStateTest {
 
   @Test
   void aSiteCannotForgeAPosition() {
-    SignedPosition real = decide(1);
+    SignedJournalPosition real = decide(1);
     JournalPosition at = real.position();
 
     assertThat(
@@ -142,13 +143,13 @@ class LostStateTest {
                 new JournalPosition(at.journal() + 1, at.term(), at.revision()),
                 new JournalPosition(at.journal(), "other", at.revision()),
                 new JournalPosition(at.journal(), at.term(), at.revision() + 1)))
-        .noneMatch(forged -> alarms(new SignedPosition(forged, real.signature())));
+        .noneMatch(forged -> alarms(new SignedJournalPosition(forged, real.signature())));
   }
 
   @Test
   void aProofWorksOnceAlsoIfTheClockWentBack() {
     cluster.now = cluster.now.minus(Duration.ofDays(9));
-    SignedPosition seen = noticeARollback();
+    SignedJournalPosition seen = noticeARollback();
 
     assertThat(alarms(seen)).isFalse();
     confirm();
@@ -157,8 +158,8 @@ class LostStateTest {
 
   @Test
   void aSiteThatReturnsAfterTheConfirmationRaisesNoSecondAlarm() {
-    SignedPosition first = decide(1);
-    SignedPosition absent = decide(5);
+    SignedJournalPosition first = decide(1);
+    SignedJournalPosition absent = decide(5);
     rollBack(older);
     assertThat(alarms(first)).isTrue();
     confirm();
@@ -171,7 +172,7 @@ class LostStateTest {
     noticeARollback();
     confirm();
 
-    SignedPosition second = noticeARollback();
+    SignedJournalPosition second = noticeARollback();
 
     assertThat(alarms(second)).isFalse();
   }
@@ -181,7 +182,7 @@ class LostStateTest {
     noticeARollback();
     confirm();
     Map<String, Entity> confirmed = cluster.state.entities();
-    SignedPosition seen = decide(1);
+    SignedJournalPosition seen = decide(1);
 
     rollBack(confirmed);
 
@@ -191,7 +192,7 @@ class LostStateTest {
   @Test
   void theRestoreOfABackupRaisesNoAlarmAlsoIfTheClockWentBack() {
     web.stores.backUp();
-    SignedPosition seen = decide(1);
+    SignedJournalPosition seen = decide(1);
     cluster.now = cluster.now.minus(Duration.ofDays(9));
 
     web.stores.restore();
@@ -224,7 +225,7 @@ class LostStateTest {
   @Test
   void aNumberThatWasUsedAgainBeforeTheFirstContactIsReported() {
     web.imported();
-    SignedPosition seen = decide(1);
+    SignedJournalPosition seen = decide(1);
     rollBack(older);
     web.down.add(SOUTH);
     web.imported();
@@ -233,7 +234,7 @@ class LostStateTest {
     assertThat(alarms(seen)).isTrue();
     web.work();
 
-    assertThat(new RestoreReader(cluster.state).read().regions().toString())
+    assertThat(new RestoreStatusReader(cluster.state).read().regions().toString())
         .contains("web:2 is another image now");
   }
 
@@ -254,7 +255,9 @@ class LostStateTest {
         new CatalogReader(new ProgressAggregator(), new LiveAgents())
             .image(cluster.state, ACME, web.image(1, SOUTH).imageId(), cluster.now)
             .orElseThrow();
-    var history = new NameHistory(new DecisionStamp(1, 1), List.of(), number, List.of());
+    var history =
+        new VersionWithdrawalHistory(
+            new DecisionSequenceNumber(1, 1), List.of(), number, List.of());
     SignedImage entry =
         SignedImage.of(
             new SiteImage(

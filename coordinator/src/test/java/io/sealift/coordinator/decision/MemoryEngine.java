@@ -16,9 +16,9 @@ import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
@@ -156,7 +156,7 @@ public final class MemoryEngine {
   public synchronized void stop(String region) {
     RegionId id = new RegionId(region);
     regions.down.add(id);
-    cluster.decider().agentLeft(new AgentName(id, new AgentId("agent-" + region)));
+    cluster.decider().agentLeft(new QualifiedAgentId(id, new AgentId("agent-" + region)));
   }
 
   /** The region's agents are heard, but finish no task from now on. */

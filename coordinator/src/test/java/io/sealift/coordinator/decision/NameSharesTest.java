@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
-import io.sealift.coordinator.query.RestoreReader;
+import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.CopyJobId;
@@ -40,16 +40,16 @@ class NameSharesTest {
   }
 
   private void share(String image) {
-    web.run(new NameCommand.ChangeShares(image, List.of("bold"), List.of()));
+    web.run(new ImageVersionCommand.ChangeShares(image, List.of("bold"), List.of()));
   }
 
   private static Command unshare(String image) {
-    return new NameCommand.ChangeShares(image, List.of(), List.of("bold"));
+    return new ImageVersionCommand.ChangeShares(image, List.of(), List.of("bold"));
   }
 
   private void replicate(int keep) {
     web.run(
-        new NameCommand.Replicate(
+        new ImageVersionCommand.Replicate(
             new RuleChange(
                 "web",
                 empty(),
@@ -155,7 +155,7 @@ class NameSharesTest {
 
     assertThat(web.refusal(unshare("web:1"))).contains("unshare acme/web instead");
     assertThat(web.refusal(unshare(id(1)))).contains("unshare acme/web instead");
-    assertThat(web.refusal(new NameCommand.ChangeShares("web", List.of(), List.of("bolt"))))
+    assertThat(web.refusal(new ImageVersionCommand.ChangeShares("web", List.of(), List.of("bolt"))))
         .contains("no account bolt");
   }
 
@@ -196,7 +196,7 @@ class NameSharesTest {
     web.stores.backUp();
     web.stores.restore();
     assertThat(seenIn(NORTH)).isEmpty();
-    assertThat(new RestoreReader(cluster.state).read().shares()).hasSize(3);
+    assertThat(new RestoreStatusReader(cluster.state).read().shares()).hasSize(3);
 
     cluster.done(ACME, unshare("web:1"));
     for (int repetition = 0; repetition < 2; repetition++) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.key.KeyDirectives;
+import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -14,9 +14,9 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
@@ -27,7 +27,7 @@ import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.message.KeyDescription;
-import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingDifferences;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ManifestProblem;
@@ -90,7 +90,7 @@ class NeededKeysTest {
             NORTH,
             ring().givenUpAt(),
             Optional.of(
-                new KeyRingFindings(new KeyRingId("kr-1"), List.of(), List.of(destroyed), keys)),
+                new KeyRingDifferences(new KeyRingId("kr-1"), List.of(), List.of(destroyed), keys)),
             Optional.empty(),
             false,
             Optional.empty(),
@@ -122,7 +122,7 @@ class NeededKeysTest {
   }
 
   private boolean agentsMayRotate() {
-    return KeyDirectives.all(cluster.state).stream()
+    return KeyDirectiveFactory.all(cluster.state).stream()
         .anyMatch(directive -> directive instanceof KeyRingAccepted ring && ring.mayRotate());
   }
 
@@ -196,7 +196,7 @@ class NeededKeysTest {
   void theRingOfAnUnknownStoreIsGivenUpOnlyOnce() {
     Changes changes = new Changes(cluster.state, cluster.now);
     var missing = new KeyRingRecord.Problem(KeyRingCondition.MISSING, TestStores.AGENT, "no ring");
-    changes.put(new UnknownStore(NORTH));
+    changes.put(new PreexistingSnapshotsMarker(NORTH));
     changes.put(
         new KeyRingRecord(
             NORTH,
@@ -247,7 +247,7 @@ class NeededKeysTest {
             NORTH,
             Optional.empty(),
             Optional.of(
-                new KeyRingFindings(new KeyRingId("kr-1"), List.of(), List.of(), List.of())),
+                new KeyRingDifferences(new KeyRingId("kr-1"), List.of(), List.of(), List.of())),
             Optional.empty(),
             false,
             Optional.empty(),
@@ -259,14 +259,14 @@ class NeededKeysTest {
     cluster.report(start);
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.TELL, List.of()));
     stores.work();
-    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isTrue();
+    assertThat(PreexistingSnapshotsMarker.isIn(cluster.state, NORTH)).isTrue();
     assertThat(agentsMayRotate()).isFalse();
 
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
     stores.work();
     cluster.report(start);
 
-    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isFalse();
+    assertThat(PreexistingSnapshotsMarker.isIn(cluster.state, NORTH)).isFalse();
     assertThat(agentsMayRotate()).isTrue();
   }
 

@@ -12,15 +12,15 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.AccountRole;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -53,9 +53,9 @@ class RebuildLiesTest {
   }
 
   /** Returns the manifests of a version that is then deleted. */
-  private List<FoundSnapshot> deletedVersion() {
+  private List<DiscoveredSnapshot> deletedVersion() {
     Image image = stores.imported(ACME);
-    List<FoundSnapshot> kept = image.snapshots().stream().map(stores.manifests::get).toList();
+    List<DiscoveredSnapshot> kept = image.snapshots().stream().map(stores.manifests::get).toList();
     cluster.done(
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
     stores.work();
@@ -63,7 +63,7 @@ class RebuildLiesTest {
   }
 
   private void reportAsUnread(KeyId key) {
-    for (FoundSnapshot found : deletedVersion()) {
+    for (DiscoveredSnapshot found : deletedVersion()) {
       SnapshotId id = found.snapshotId();
       stores.putBack(NORTH, found);
       stores.problems.put(
@@ -97,7 +97,7 @@ class RebuildLiesTest {
     rebuild();
     cluster.agents(NORTH, 4, 4);
 
-    assertThat(cluster.state.byPrefix(UnreadSnapshots.KIND)).isEmpty();
+    assertThat(cluster.state.byPrefix(UnreadableSnapshotsMarker.KIND)).isEmpty();
     assertThat(cluster.state.work().rebuild(NORTH)).isEmpty();
   }
 
@@ -113,7 +113,8 @@ class RebuildLiesTest {
   @Test
   void anUnreadSnapshotOfAnUnknownStoreSkipsNumbers() {
     reportAsUnread(new KeyId("key-disabled"));
-    stores.replaceJournal(Map.of(UnknownStore.KIND + NORTH, new UnknownStore(NORTH)));
+    stores.replaceJournal(
+        Map.of(PreexistingSnapshotsMarker.KIND + NORTH, new PreexistingSnapshotsMarker(NORTH)));
     start();
 
     rebuild();

@@ -27,10 +27,10 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.CopyTargetRequest;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
@@ -88,21 +88,21 @@ class RebuildTest {
 
   private void report(
       SnapshotId id, Optional<AccountId> keyOwner, String catalog, Optional<String> damage) {
-    FoundSnapshot found = manifest(id);
+    DiscoveredSnapshot found = manifest(id);
     stores.manifests.put(
         id,
-        new FoundSnapshot(
+        new DiscoveredSnapshot(
             found.geometry(),
             found.digest(),
             found.prepared(),
             found.key(),
             keyOwner,
             found.committed(),
-            new CatalogText(catalog),
+            new SerializedCatalogEntry(catalog),
             damage.map(UntrustedText::new)));
   }
 
-  private FoundSnapshot manifest(SnapshotId id) {
+  private DiscoveredSnapshot manifest(SnapshotId id) {
     return Objects.requireNonNull(stores.manifests.get(id));
   }
 
@@ -223,7 +223,7 @@ class RebuildTest {
   void anImageIsLostWhileTheStoreDoesNotHaveIt() {
     Image image = stores.imported(ACME);
     SnapshotId disk = image.snapshots().get(0);
-    FoundSnapshot manifest = manifest(disk);
+    DiscoveredSnapshot manifest = manifest(disk);
     stores.delete(disk);
     cluster.pass(Duration.ofSeconds(1));
 

@@ -5,7 +5,7 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.TargetCopy;
@@ -26,7 +26,7 @@ class RegionRateTest {
   private final FakeRegions cluster = web.cluster;
 
   private Optional<Long> share() {
-    return ((DirectiveMessage.RegionDirective) RegionRate.directive(cluster.state, SOUTH))
+    return ((DirectiveMessage.RegionDirective) RegionRateLimit.directive(cluster.state, SOUTH))
         .bytesPerSecond();
   }
 

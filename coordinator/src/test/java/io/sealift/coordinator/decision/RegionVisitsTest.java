@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.DueRegionQueue;
+import io.sealift.coordinator.decision.batch.RegionWorkQueue;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.AccountId;
@@ -40,7 +40,7 @@ class RegionVisitsTest {
   @Test
   void regionsThatDoNotFitIntoATurnAreTheNextOnes() {
     List<RegionId> regions =
-        IntStream.rangeClosed(0, DueRegionQueue.AT_ONCE)
+        IntStream.rangeClosed(0, RegionWorkQueue.AT_ONCE)
             .mapToObj(i -> new RegionId("r-" + i))
             .toList();
     Set<RegionId> all = new HashSet<>(regions);
@@ -52,8 +52,8 @@ class RegionVisitsTest {
 
     regions.forEach(region -> register(cluster, region, 1));
 
-    assertThat(servedInNextTurn(cluster)).hasSize(DueRegionQueue.AT_ONCE);
-    assertThat(servedInNextTurn(cluster)).containsExactly(regions.get(DueRegionQueue.AT_ONCE));
+    assertThat(servedInNextTurn(cluster)).hasSize(RegionWorkQueue.AT_ONCE);
+    assertThat(servedInNextTurn(cluster)).containsExactly(regions.get(RegionWorkQueue.AT_ONCE));
   }
 
   @Test

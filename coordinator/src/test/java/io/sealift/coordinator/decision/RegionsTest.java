@@ -12,9 +12,9 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
-import io.sealift.coordinator.query.RestoreReader;
+import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.RegionRemoval;
+import io.sealift.coordinator.rules.RegionRemovalCheck;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
@@ -28,8 +28,8 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.KeyRingFindings;
-import io.sealift.protocol.message.LinkProbe;
+import io.sealift.protocol.message.KeyRingDifferences;
+import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.sealift.protocol.message.UntrustedText;
@@ -80,7 +80,7 @@ class RegionsTest {
     assertThat(RegionStore.of(cluster.state, SOUTH)).isEmpty();
     assertThat(KeyRingRecord.of(cluster.state, SOUTH).ringId()).isEmpty();
     assertThat(RegionSettings.of(cluster.state, SOUTH)).isEqualTo(settings);
-    assertThat(new RegionRemoval(cluster.state, SOUTH).rulesNaming()).hasSize(1);
+    assertThat(new RegionRemovalCheck(cluster.state, SOUTH).rulesNaming()).hasSize(1);
   }
 
   @Test
@@ -189,7 +189,8 @@ class RegionsTest {
     web.down.add(EAST);
     web.stores.backUp();
     web.stores.restore();
-    assertThat(new RestoreReader(cluster.state).read().suspendedRegions()).containsExactly(EAST);
+    assertThat(new RestoreStatusReader(cluster.state).read().suspendedRegions())
+        .containsExactly(EAST);
 
     assertThat(web.administer(new Command.ConfirmRestore(List.of("region:east")))).isEmpty();
 
@@ -211,7 +212,7 @@ class RegionsTest {
                 TestStores.AGENT,
                 WEST,
                 List.of(
-                    new LinkProbe(
+                    new LinkProbeResult(
                         NORTH,
                         "",
                         new Endpoint("north", 9102),
@@ -234,7 +235,7 @@ class RegionsTest {
         ACME,
         new CatalogCommand.DeleteImage(
             Optional.empty(), image.imageId().value(), CatalogCommand.SnapshotRetention.KEEP));
-    assertThat(new RegionRemoval(cluster.state, NORTH).impact().onlyCopies()).isEmpty();
+    assertThat(new RegionRemovalCheck(cluster.state, NORTH).impact().onlyCopies()).isEmpty();
 
     cluster.done(ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7)));
     cluster.work();
@@ -249,7 +250,7 @@ class RegionsTest {
             region,
             Optional.empty(),
             Optional.of(
-                new KeyRingFindings(new KeyRingId("kr-1"), List.of(), List.of(), List.of())),
+                new KeyRingDifferences(new KeyRingId("kr-1"), List.of(), List.of(), List.of())),
             Optional.empty(),
             false,
             Optional.empty(),

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.lifecycle.SnapshotHealth;
+import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -51,7 +51,7 @@ class RepairTest {
   }
 
   private Command repair(Optional<RegionId> from) {
-    return new HealthCommand.RepairImage(image.imageId(), from.map(RegionId::value));
+    return new SnapshotRepairCommand.RepairImage(image.imageId(), from.map(RegionId::value));
   }
 
   /** Returns the first task of the repair that starts by itself. */
@@ -220,7 +220,7 @@ class RepairTest {
     Image copy = world.copy(image, SOUTH);
     for (Image each : List.of(image, copy)) {
       Snapshot broken = cluster.state.snapshot(each.snapshots().get(0)).orElseThrow();
-      new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
+      new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
           .markDamaged(broken, "a flipped bit");
     }
 
@@ -289,7 +289,7 @@ class RepairTest {
   @Test
   void aLostImageIsRepairedOnlyOnRequest() {
     world.copy(image, SOUTH);
-    new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
+    new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
         .markLost(cluster.state.snapshot(disk).orElseThrow());
     assertNoRepairWithin(Duration.ofMinutes(1));
 

@@ -8,8 +8,8 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.CopyJob;
@@ -350,7 +350,7 @@ class ReplicationTest {
       assertThat(web.refusal(command))
           .contains("web:2 has no earlier version that is complete in " + SOUTH);
     }
-    web.run(new NameCommand.ChangeVersion("web", VersionAction.ROLLBACK, true));
+    web.run(new ImageVersionCommand.ChangeVersion("web", VersionAction.ROLLBACK, true));
     assertThat(web.latest()).isEqualTo(1);
   }
 
@@ -370,7 +370,7 @@ class ReplicationTest {
   void aStoppedRuleKeepsItsImagesAndCopiesNoMore() {
     web.set(TestRule.to(SOUTH).keep(1).noGrace());
 
-    web.run(new NameCommand.StopReplication("web"));
+    web.run(new ImageVersionCommand.StopReplication("web"));
     web.imported();
 
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2);

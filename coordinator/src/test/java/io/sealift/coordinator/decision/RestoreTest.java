@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.StackCommand;
+import io.sealift.coordinator.command.RosStackCommand;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
@@ -235,14 +235,14 @@ class RestoreTest {
     CopyRequest request = copy("t-stack", stores.imported(ACME), to(SOUTH));
     cluster.done(
         ACME,
-        new StackCommand.CreateStack(
-            new StackCommand.StackRequest(
+        new RosStackCommand.CreateStack(
+            new RosStackCommand.StackRequest(
                 "everywhere",
                 request,
                 Map.of(),
                 Optional.empty(),
                 Optional.of(10),
-                StackCommand.OnFailure.ROLL_BACK,
+                RosStackCommand.OnFailure.ROLL_BACK,
                 Map.of(),
                 Optional.empty())));
     CopyJobId job = cluster.state.work().openTargets().iterator().next().jobId();

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.query.RestoreReader;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
+import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
@@ -89,7 +89,7 @@ class RevocationProofsTest {
   private RestoreJson restore() {
     web.stores.restore();
     web.work();
-    return new RestoreReader(state).read();
+    return new RestoreStatusReader(state).read();
   }
 
   private void confirm(String... except) {
@@ -167,7 +167,7 @@ class RevocationProofsTest {
     restore();
     confirm();
 
-    assertThat(NameRecord.of(state, TestName.WEB).withdrawnAs(bad)).containsExactly(3);
+    assertThat(ImageNameRecord.of(state, TestName.WEB).withdrawnAs(bad)).containsExactly(3);
     assertThat(web.imported().version()).hasToString("web:4");
   }
 

@@ -3,8 +3,8 @@ package io.sealift.coordinator.decision;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +14,7 @@ class RollbackTargetTest {
 
   private void forceNext() {
     web.run(
-        new NameCommand.ChangeVersion(
+        new ImageVersionCommand.ChangeVersion(
             web.imported().version().toString(), VersionAction.RELEASE, true));
   }
 

@@ -5,10 +5,10 @@ import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
@@ -69,7 +69,8 @@ class RuleCostTest {
                 id.version(1));
         state.apply(image.key(), image);
       }
-      NameRecord named = new NameRecord(id, 0, web.versions.rule(), List.of(), Optional.empty());
+      ImageNameRecord named =
+          new ImageNameRecord(id, 0, web.versions.rule(), List.of(), Optional.empty());
       state.apply(named.key(), named);
     }
     for (int turn = 0; turn < count / 50; turn++) {

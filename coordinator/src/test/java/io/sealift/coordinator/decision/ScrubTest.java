@@ -25,7 +25,7 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.VerifySnapshots;
@@ -63,8 +63,8 @@ class ScrubTest {
   }
 
   /** Does all steps, and returns their checks. */
-  private List<SnapshotCheck> finishPass() {
-    List<SnapshotCheck> checks = new ArrayList<>();
+  private List<SnapshotVerificationRange> finishPass() {
+    List<SnapshotVerificationRange> checks = new ArrayList<>();
     while (!cluster.tasks.isEmpty()) {
       VerifySnapshots step = cluster.take(VerifySnapshots.class);
       checks.addAll(step.snapshots());
@@ -83,7 +83,7 @@ class ScrubTest {
 
     world.pass(Duration.ofSeconds(1));
 
-    assertThat(finishPass()).extracting(SnapshotCheck::snapshotId).isEqualTo(all);
+    assertThat(finishPass()).extracting(SnapshotVerificationRange::snapshotId).isEqualTo(all);
     assertThat(cluster.state.health().dueAt(scrub())).contains(cluster.now.plus(MONTH));
     assertThat(cluster.state.all(Operation.class, Operation.KIND)).isEmpty();
   }
@@ -219,7 +219,7 @@ class ScrubTest {
     assertThat(check.head().region()).isEqualTo(NORTH);
     assertThat(check.snapshots())
         .containsExactly(
-            new SnapshotCheck(
+            new SnapshotVerificationRange(
                 image.snapshots().get(0),
                 "ab".repeat(32),
                 cluster.state.snapshot(image.snapshots().get(0)).orElseThrow().digest(),
@@ -253,7 +253,9 @@ class ScrubTest {
 
     for (int month = 0; month < 2; month++) {
       world.pass(MONTH);
-      assertThat(finishPass()).extracting(SnapshotCheck::snapshotId).containsExactly(misdated);
+      assertThat(finishPass())
+          .extracting(SnapshotVerificationRange::snapshotId)
+          .containsExactly(misdated);
     }
   }
 }

@@ -8,7 +8,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.rules.SeedKeyPermissions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;

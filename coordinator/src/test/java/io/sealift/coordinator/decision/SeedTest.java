@@ -11,8 +11,8 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.HubRouting;
-import io.sealift.coordinator.rules.ImportComparison;
 import io.sealift.coordinator.rules.ImportVerdict;
+import io.sealift.coordinator.rules.ImportVersionMatcher;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
@@ -225,6 +225,6 @@ final class SeedTest {
   }
 
   private ImportVerdict verdict(ImportRequest request, Predicate<Image> isInScope) {
-    return new ImportComparison(cluster.state, ACME, request, isInScope).verdict();
+    return new ImportVersionMatcher(cluster.state, ACME, request, isInScope).verdict();
   }
 }

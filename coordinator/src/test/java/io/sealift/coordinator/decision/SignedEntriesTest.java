@@ -13,11 +13,11 @@ import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.TestDigests;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ImageVersions;
@@ -30,8 +30,8 @@ import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.CatalogText;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.TaskMessage;
 import java.util.Collections;
 import java.util.List;
@@ -87,21 +87,21 @@ class SignedEntriesTest {
 
   private void forge(Image image, UnaryOperator<String> change) {
     for (SnapshotId id : image.snapshots()) {
-      FoundSnapshot found = manifest(id);
+      DiscoveredSnapshot found = manifest(id);
       String forged = change.apply(found.catalog().value());
       assertThat(forged).isNotEqualTo(found.catalog().value());
-      store(found, found.digest(), new CatalogText(forged));
+      store(found, found.digest(), new SerializedCatalogEntry(forged));
     }
   }
 
-  private FoundSnapshot manifest(SnapshotId id) {
+  private DiscoveredSnapshot manifest(SnapshotId id) {
     return Objects.requireNonNull(stores.manifests.get(id));
   }
 
-  private void store(FoundSnapshot old, DiskDigest digest, CatalogText catalog) {
+  private void store(DiscoveredSnapshot old, DiskDigest digest, SerializedCatalogEntry catalog) {
     stores.manifests.put(
         old.snapshotId(),
-        new FoundSnapshot(
+        new DiscoveredSnapshot(
             old.geometry(),
             digest,
             old.prepared(),
@@ -113,7 +113,7 @@ class SignedEntriesTest {
   }
 
   private void changeDigest(SnapshotId id) {
-    FoundSnapshot found = manifest(id);
+    DiscoveredSnapshot found = manifest(id);
     store(found, TestDigests.of("backdoor"), found.catalog());
   }
 
@@ -173,7 +173,7 @@ class SignedEntriesTest {
 
   @Test
   void aSignedEntryFitsNoOtherSnapshotAndNoOtherBytes() {
-    FoundSnapshot second = manifest(copy.snapshots().get(1));
+    DiscoveredSnapshot second = manifest(copy.snapshots().get(1));
     store(second, second.digest(), manifest(copy.snapshots().get(0)).catalog());
     changeDigest(copy.snapshots().get(0));
     loseJournal();
@@ -241,7 +241,7 @@ class SignedEntriesTest {
   @Test
   void numbersAreSkippedWhileAStoreAwaitsItsAdoption() {
     loseServer();
-    UnknownStore unknown = new UnknownStore(NORTH);
+    PreexistingSnapshotsMarker unknown = new PreexistingSnapshotsMarker(NORTH);
     cluster.state.apply(unknown.key(), unknown);
 
     rebuild(NORTH);
@@ -254,7 +254,7 @@ class SignedEntriesTest {
   @Test
   void aStoreStaysUnknownIfTheReportHasNoRoomForItsUnsignedEntries() {
     loseServer();
-    UnknownStore unknown = new UnknownStore(NORTH);
+    PreexistingSnapshotsMarker unknown = new PreexistingSnapshotsMarker(NORTH);
     cluster.state.apply(unknown.key(), unknown);
     CopyJobId id =
         cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
@@ -267,7 +267,7 @@ class SignedEntriesTest {
     stores.perform(cluster.take(TaskMessage.ReadManifests.class));
 
     assertThat(lines(cluster.operation(id))).isEqualTo(full);
-    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isTrue();
+    assertThat(PreexistingSnapshotsMarker.isIn(cluster.state, NORTH)).isTrue();
   }
 
   @ParameterizedTest
@@ -276,7 +276,7 @@ class SignedEntriesTest {
     Image second = stores.imported(ACME);
     forge(second, text -> text.replace("the shop", "a shop"));
     loseJournal();
-    UnknownStore unknown = new UnknownStore(NORTH);
+    PreexistingSnapshotsMarker unknown = new PreexistingSnapshotsMarker(NORTH);
     cluster.state.apply(unknown.key(), unknown);
     rebuild(SOUTH);
 
@@ -290,7 +290,7 @@ class SignedEntriesTest {
       second.snapshots().forEach(stores.manifests::remove);
       rebuild(NORTH);
     }
-    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isFalse();
+    assertThat(PreexistingSnapshotsMarker.isIn(cluster.state, NORTH)).isFalse();
     assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(next);
   }
 
@@ -326,12 +326,12 @@ class SignedEntriesTest {
     Build build =
         new ImageVersions(cluster.state, WEB).builds(copy.version()).findFirst().orElseThrow();
     loseJournal();
-    NameRecord named =
-        new NameRecord(
+    ImageNameRecord named =
+        new ImageNameRecord(
             WEB,
             2,
             Optional.empty(),
-            List.of(new NameRecord.WithdrawnBuild(2, build)),
+            List.of(new ImageNameRecord.WithdrawnBuild(2, build)),
             Optional.empty());
     cluster.state.apply(named.key(), named);
 

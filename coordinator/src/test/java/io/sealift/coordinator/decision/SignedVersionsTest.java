@@ -7,10 +7,10 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
-import io.sealift.coordinator.rules.ImportComparison;
+import io.sealift.coordinator.rules.ImportVersionMatcher;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -53,13 +53,13 @@ class SignedVersionsTest {
   }
 
   private ImportRequest signed(ImportRequest request, TestPublisher by) {
-    var comparison = new ImportComparison(cluster.state, ACME, request, any -> true);
+    var comparison = new ImportVersionMatcher(cluster.state, ACME, request, any -> true);
     return request.withSignature(comparison.statement(comparison.verdict()).map(by::sign));
   }
 
   private Command signing(int number, TestPublisher by) {
     VersionId id = TestName.WEB.version(number);
-    return new NameCommand.SignVersion(
+    return new ImageVersionCommand.SignVersion(
         id.toString(), by.sign(id.statement(web.versions.builds(id).findFirst().orElseThrow())));
   }
 
@@ -103,7 +103,9 @@ class SignedVersionsTest {
 
     web.imported(ACME, again.withSignature(empty()));
 
-    assertThat(web.refusal(new NameCommand.SignVersion("web:3", first.signature().orElseThrow())))
+    assertThat(
+            web.refusal(
+                new ImageVersionCommand.SignVersion("web:3", first.signature().orElseThrow())))
         .contains("is not a signature of");
     assertThat(web.latest()).isEqualTo(2);
   }
@@ -193,7 +195,7 @@ class SignedVersionsTest {
   void theEndOfTheRuleReleasesNoUnsignedVersion() {
     web.imported();
 
-    web.run(new NameCommand.StopReplication("web"));
+    web.run(new ImageVersionCommand.StopReplication("web"));
 
     assertThat(web.latest()).isEqualTo(1);
 

@@ -7,7 +7,7 @@ import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.AdmissionDryRun;
+import io.sealift.coordinator.CopyDryRunPlanner;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -135,7 +135,7 @@ final class SimilarImagesTest {
     BaseJson expected = new BaseJson(web.imageId().value(), "web:1");
 
     assertThat(
-            new AdmissionDryRun(cluster.policy, new LiveAgents(), () -> cluster.now)
+            new CopyDryRunPlanner(cluster.policy, new LiveAgents(), () -> cluster.now)
                 .check(cluster.state, ACME, request)
                 .get(0)
                 .base())

@@ -6,8 +6,8 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ReplicationPlanner;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** One site joins a rule, leaves it, or is passed by one release. */
 class SingleSitesTest {
   private static final Command FORCE =
-      new NameCommand.ChangeVersion("web:2", VersionAction.RELEASE, true);
+      new ImageVersionCommand.ChangeVersion("web:2", VersionAction.RELEASE, true);
   private static final RegionId SHOP = new RegionId("shop");
   private final TestName web = new TestName();
 

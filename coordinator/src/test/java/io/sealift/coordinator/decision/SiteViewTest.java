@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.site.ViewPublisher;
@@ -18,11 +18,11 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
@@ -32,11 +32,11 @@ import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.HostAccessKey;
-import io.sealift.protocol.view.HostProof;
-import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
@@ -194,16 +194,16 @@ class SiteViewTest {
     assertThat(imagesOf(ACME).get(1).state().text()).isEqualTo("WITHDRAWN");
   }
 
-  private NameHistory history(AccountId reader) {
+  private VersionWithdrawalHistory history(AccountId reader) {
     List<SiteImage> images = imagesOf(reader);
     assertThat(images).allMatch(each -> each.history().isPresent() == each.latest());
     return images.stream().flatMap(each -> each.history().stream()).findAny().orElseThrow();
   }
 
-  private NameHistory decided(Runnable decision) {
-    DecisionStamp before = history(ACME).stamp();
+  private VersionWithdrawalHistory decided(Runnable decision) {
+    DecisionSequenceNumber before = history(ACME).stamp();
     decision.run();
-    NameHistory after = history(ACME);
+    VersionWithdrawalHistory after = history(ACME);
     assertThat(after.stamp()).isGreaterThan(before);
     return after;
   }
@@ -221,7 +221,7 @@ class SiteViewTest {
     assertThat(decided(() -> web.run(VersionAction.ROLLBACK, "web:2")).withdrawn())
         .containsExactly(2);
     assertThat(decided(() -> web.run(VersionAction.RELEASE, "web:2")).withdrawn()).isEmpty();
-    NameHistory deleted = decided(() -> delete("web:2", Optional.empty()));
+    VersionWithdrawalHistory deleted = decided(() -> delete("web:2", Optional.empty()));
     assertThat(deleted.withdrawn()).isEmpty();
     assertThat(List.of(2, 3)).filteredOn(deleted::hasTakenBack).containsExactly(2);
   }
@@ -242,8 +242,8 @@ class SiteViewTest {
   @Test
   void onlyTheDeletionOfTheLatestVersionsLastCopyIsADecision() {
     web.imports(2);
-    web.run(new NameCommand.StopReplication("web"));
-    DecisionStamp before = history(ACME).stamp();
+    web.run(new ImageVersionCommand.StopReplication("web"));
+    DecisionSequenceNumber before = history(ACME).stamp();
 
     delete("web:2", Optional.empty());
     delete("web:3", Optional.of(SOUTH));
@@ -288,7 +288,7 @@ class SiteViewTest {
 
   @Test
   void aRestoreIsLaterThanTheDecisionsThatItHasForgotten() {
-    NameRecord backup = NameRecord.of(cluster.state, TestName.WEB);
+    ImageNameRecord backup = ImageNameRecord.of(cluster.state, TestName.WEB);
     web.imported();
 
     decided(
@@ -343,7 +343,8 @@ class SiteViewTest {
 
     assertThat(keys).extracting(HostAccessKey::accessKeyId).containsExactly("here");
     assertThat(topic.toString()).doesNotContain(SECRET);
-    HostProof proof = HostProof.of(new AccessKey("here", SECRET), SOUTH, "challenge");
+    HostAccessKeyProof proof =
+        HostAccessKeyProof.of(new AccessKey("here", SECRET), SOUTH, "challenge");
     assertThat(proof.isSignedBy(keys.get(0), SOUTH)).isTrue();
     assertThat(proof.isSignedBy(keys.get(0), NORTH)).isFalse();
   }
@@ -480,11 +481,11 @@ class SiteViewTest {
     assertThat(behind()).contains("the restore is not confirmed");
 
     put(restore.withConfirmed(true));
-    put(new UnknownStore(SOUTH));
+    put(new PreexistingSnapshotsMarker(SOUTH));
     assertThat(publish()).isEmpty();
     assertThat(behind()).contains("its store waits for a rebuild");
 
-    cluster.state.apply(new UnknownStore(SOUTH).key(), null);
+    cluster.state.apply(new PreexistingSnapshotsMarker(SOUTH).key(), null);
     // The restored journal is shorter.
     put(new JournalRevision("second", 1));
     publish();

@@ -10,18 +10,18 @@ import static io.sealift.protocol.api.ImageStatus.AVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
-import io.sealift.coordinator.alibaba.rpc.DocumentedErrors;
+import io.sealift.coordinator.alibaba.rpc.RpcErrorMapper;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.StackCommand.CreateStack;
-import io.sealift.coordinator.command.StackCommand.DeleteStack;
-import io.sealift.coordinator.command.StackCommand.KeptImages;
-import io.sealift.coordinator.command.StackCommand.OnFailure;
-import io.sealift.coordinator.command.StackCommand.StackRequest;
-import io.sealift.coordinator.command.StackCommand.UpdateStack;
+import io.sealift.coordinator.command.RosStackCommand.CreateStack;
+import io.sealift.coordinator.command.RosStackCommand.DeleteStack;
+import io.sealift.coordinator.command.RosStackCommand.KeptImages;
+import io.sealift.coordinator.command.RosStackCommand.OnFailure;
+import io.sealift.coordinator.command.RosStackCommand.StackRequest;
+import io.sealift.coordinator.command.RosStackCommand.UpdateStack;
 import io.sealift.coordinator.decision.EcsCommands.ServiceError;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.EngineTime;
@@ -29,8 +29,8 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Stack;
-import io.sealift.coordinator.state.Stack.Rollback;
+import io.sealift.coordinator.state.RosStack;
+import io.sealift.coordinator.state.RosStack.Rollback;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
@@ -69,20 +69,20 @@ class StackTest {
         Optional.empty());
   }
 
-  private Stack created(StackRequest request) {
+  private RosStack created(StackRequest request) {
     CommandOutcome outcome = cluster.command(ACME, new CreateStack(request));
     assertThat(outcome.refusal()).isEmpty();
     return stack(outcome.subject().orElseThrow()).orElseThrow();
   }
 
-  private Optional<Stack> stack(String id) {
-    return cluster.state.find(Stack.class, Stack.KIND + id);
+  private Optional<RosStack> stack(String id) {
+    return cluster.state.find(RosStack.class, RosStack.KIND + id);
   }
 
   private void refused(AccountId account, Command command, int status, String code) {
     CommandOutcome outcome = cluster.command(account, command);
     RpcException error =
-        DocumentedErrors.of(AlibabaProduct.ROS, "CreateStack", outcome.refusal().orElseThrow());
+        RpcErrorMapper.of(AlibabaProduct.ROS, "CreateStack", outcome.refusal().orElseThrow());
     assertThat(new ServiceError(error.status(), error.code()))
         .isEqualTo(new ServiceError(status, code));
   }
@@ -96,7 +96,7 @@ class StackTest {
   void aStackIsOneJobWithATargetForEachDestination() {
     String key = cluster.key(ACME, WEST).value();
 
-    Stack stack =
+    RosStack stack =
         created(request("everywhere", to(SOUTH), to(WEST, Optional.of(true), Optional.of(key))));
 
     CopyJob job = cluster.job(stack.jobId());
@@ -108,7 +108,7 @@ class StackTest {
   @Test
   void aStackStaysUntilItIsDeletedAndIsShownAsDeletedForAWhile() {
     agents();
-    Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
+    RosStack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     cluster.work();
     assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
     Image image = cluster.image(cluster.target(stack.jobId(), SOUTH));
@@ -120,7 +120,7 @@ class StackTest {
     cluster.done(ACME, delete);
 
     cluster.pass(Duration.ofMinutes(14));
-    assertThat(stack(stack.stackId()).map(Stack::isDeleted)).contains(true);
+    assertThat(stack(stack.stackId()).map(RosStack::isDeleted)).contains(true);
     assertThat(EngineTime.after(cluster.state, Instant.EPOCH, 0).at(0, true))
         .as("a new owner does not show the stack for longer")
         .isEqualTo(cluster.now.minus(Duration.ofMinutes(14)));
@@ -132,7 +132,7 @@ class StackTest {
   @Test
   void onlyTheTimeoutAndTheRollbackOfACompleteStackCanChange() {
     agents();
-    Stack stack = created(request("everywhere", to(SOUTH)));
+    RosStack stack = created(request("everywhere", to(SOUTH)));
     UpdateStack update =
         new UpdateStack(
             NORTH.value(),
@@ -146,7 +146,7 @@ class StackTest {
 
     cluster.done(ACME, update);
 
-    Stack updated = stack(stack.stackId()).orElseThrow();
+    RosStack updated = stack(stack.stackId()).orElseThrow();
     assertThat(updated.timeoutMinutes()).contains(90);
     assertThat(updated.rollback()).isEmpty();
     for (Map<String, String> given : List.of(Map.of("ImageId", "m-2"), Map.of("ImageId", "m-1"))) {
@@ -165,7 +165,7 @@ class StackTest {
   @Test
   void aStackThatDidNotSucceedStaysUntilItIsDeleted() {
     agents();
-    Stack stack =
+    RosStack stack =
         created(request("everywhere", OnFailure.KEEP, Optional.empty(), to(SOUTH), to(WEST)));
     cancel(stack, WEST);
     cluster.work();
@@ -175,16 +175,16 @@ class StackTest {
     assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.PARTIALLY_SUCCEEDED);
     assertThat(stack(stack.stackId())).isPresent();
     cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.ALL));
-    assertThat(stack(stack.stackId()).map(Stack::isDeleted)).contains(true);
+    assertThat(stack(stack.stackId()).map(RosStack::isDeleted)).contains(true);
     assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).status()).isEqualTo(AVAILABLE);
   }
 
-  private void cancel(Stack stack, RegionId region) {
+  private void cancel(RosStack stack, RegionId region) {
     cluster.done(
         ACME, new Command.ControlJob(stack.jobId(), Optional.of(region), Command.Action.CANCEL));
   }
 
-  private void fail(Stack stack, RegionId region) {
+  private void fail(RosStack stack, RegionId region) {
     TaskMessage prepare =
         cluster
             .all(TaskMessage.PrepareTarget.class)
@@ -199,7 +199,7 @@ class StackTest {
   @Test
   void oneCopyThatFailsTakesTheOthersBack() {
     agents();
-    Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
+    RosStack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     fail(stack, WEST);
     cluster.work();
     assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).status()).isEqualTo(AVAILABLE);
@@ -208,19 +208,19 @@ class StackTest {
     cluster.pass(Duration.ofHours(1));
 
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
-    assertThat(stack(stack.stackId()).flatMap(Stack::rollback)).contains(Rollback.DONE);
+    assertThat(stack(stack.stackId()).flatMap(RosStack::rollback)).contains(Rollback.DONE);
   }
 
   @Test
   void oneCopyThatIsCancelledEndsThoseThatRun() {
-    Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
+    RosStack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     cancel(stack, WEST);
 
     cluster.pass(Duration.ofMinutes(1));
 
     assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.CANCELLED);
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
-    assertThat(stack(stack.stackId()).flatMap(Stack::rollback)).contains(Rollback.DONE);
+    assertThat(stack(stack.stackId()).flatMap(RosStack::rollback)).contains(Rollback.DONE);
   }
 
   @Test
@@ -228,7 +228,7 @@ class StackTest {
     Account bold = TestAccounts.account(BOLD, AccountRole.OPERATOR);
     cluster.state.apply(bold.key(), bold);
     agents();
-    Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
+    RosStack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     fail(stack, WEST);
     cluster.work();
     Image copy = cluster.image(cluster.target(stack.jobId(), SOUTH));
@@ -249,13 +249,13 @@ class StackTest {
   @Test
   void whatASucceededStackMadeIsNeverTakenBack() {
     agents();
-    Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
+    RosStack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     cluster.work();
 
     cluster.pass(Duration.ofMinutes(1));
 
     assertThat(cluster.state.all(Image.class, Image.KIND)).hasSize(3);
-    assertThat(stack(stack.stackId()).flatMap(Stack::rollback)).contains(Rollback.ON_FAILURE);
+    assertThat(stack(stack.stackId()).flatMap(RosStack::rollback)).contains(Rollback.ON_FAILURE);
   }
 
   @Test
@@ -267,7 +267,8 @@ class StackTest {
         "InvalidResourceGroup.NotFound");
     cluster.done(ACME, new CreateGroup("rg-web", "web"));
 
-    Stack stack = created(request("everywhere", OnFailure.KEEP, Optional.of("rg-web"), to(SOUTH)));
+    RosStack stack =
+        created(request("everywhere", OnFailure.KEEP, Optional.of("rg-web"), to(SOUTH)));
 
     assertThat(stack.resourceGroup()).contains("rg-web");
     assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).attributes().resourceGroup())
@@ -278,7 +279,7 @@ class StackTest {
   @Test
   void aDeletedStackTakesItsImagesAlong() {
     agents();
-    Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
+    RosStack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     refused(
         BOLD,
         new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.NONE),
@@ -289,7 +290,7 @@ class StackTest {
 
     assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.CANCELLED);
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
-    Stack another = created(request("everywhere", to(SOUTH)));
+    RosStack another = created(request("everywhere", to(SOUTH)));
     cluster.work();
     cluster.done(ACME, new DeleteStack(NORTH.value(), another.stackId(), KeptImages.NONE));
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
@@ -298,7 +299,7 @@ class StackTest {
   @Test
   void copiesThatTakeLongerThanTheyMayAreEnded() {
     StackRequest request = request("everywhere", to(SOUTH));
-    Stack stack =
+    RosStack stack =
         created(
             new StackRequest(
                 request.name(),
@@ -319,22 +320,22 @@ class StackTest {
   @Test
   void manyStacksExpireInLimitedStepsWithoutAPause() {
     for (int i = 0; i <= EnginePolicy.STACKS_AT_ONCE; i++) {
-      Stack stack = created(request("stack-" + i, to(SOUTH)));
+      RosStack stack = created(request("stack-" + i, to(SOUTH)));
       cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.ALL));
     }
 
     cluster.pass(Duration.ofMinutes(16));
 
-    assertThat(cluster.state.byPrefix(Stack.KIND)).hasSize(1);
+    assertThat(cluster.state.byPrefix(RosStack.KIND)).hasSize(1);
     cluster.pass(Duration.ZERO);
-    assertThat(cluster.state.byPrefix(Stack.KIND)).isEmpty();
+    assertThat(cluster.state.byPrefix(RosStack.KIND)).isEmpty();
   }
 
   @Test
   void aCopyThatIsRetriedAfterTheTimeoutGoesOn() {
     agents();
     StackRequest request = request("everywhere", OnFailure.KEEP, Optional.empty(), to(SOUTH));
-    Stack stack =
+    RosStack stack =
         created(
             new StackRequest(
                 request.name(),
@@ -361,7 +362,7 @@ class StackTest {
   @Test
   void theSameTokenGivesTheSameStack() {
     StackRequest request = request("everywhere", to(SOUTH));
-    Stack stack = created(request);
+    RosStack stack = created(request);
 
     assertThat(created(request)).isEqualTo(stack);
     refused(ACME, new CreateStack(request("everywhere", to(WEST))), 409, "StackExists");
@@ -384,7 +385,7 @@ class StackTest {
         404,
         "InvalidParameter.KMSKeyId.NotFound");
     refused(BOLD, new CreateStack(request("foreign", to(SOUTH))), 404, "InvalidImageId.NotFound");
-    assertThat(cluster.state.all(Stack.class, Stack.KIND)).isEmpty();
+    assertThat(cluster.state.all(RosStack.class, RosStack.KIND)).isEmpty();
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
   }
 
@@ -392,7 +393,7 @@ class StackTest {
   void anAccountHasALimitedNumberOfStacks() {
     agents();
     for (int i = 0; i < 200; i++) {
-      Stack stack = created(request("stack-" + i, to(SOUTH)));
+      RosStack stack = created(request("stack-" + i, to(SOUTH)));
       cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.NONE));
       cluster.work();
     }

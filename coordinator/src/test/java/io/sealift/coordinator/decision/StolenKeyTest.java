@@ -14,7 +14,7 @@ import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;

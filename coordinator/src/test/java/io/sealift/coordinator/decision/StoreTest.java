@@ -15,7 +15,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
@@ -126,18 +126,18 @@ class StoreTest {
 
     // Another agent still works with the store.
     offer(NORTH, store("st-empty"));
-    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.AVAILABLE);
+    assertThat(ImageStatusResolver.of(cluster.state, image)).isEqualTo(ImageStatus.AVAILABLE);
 
     cluster.pass(Duration.ofMinutes(1));
     offer(NORTH, store("st-empty"));
-    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.UNREACHABLE);
+    assertThat(ImageStatusResolver.of(cluster.state, image)).isEqualTo(ImageStatus.UNREACHABLE);
     assertThat(cluster.state.images().count(ACME, NORTH)).isEqualTo(1);
 
     offer(NORTH, Optional.empty());
-    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.UNREACHABLE);
+    assertThat(ImageStatusResolver.of(cluster.state, image)).isEqualTo(ImageStatus.UNREACHABLE);
 
     offer(NORTH, store("st-1"));
-    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.AVAILABLE);
+    assertThat(ImageStatusResolver.of(cluster.state, image)).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -189,7 +189,7 @@ class StoreTest {
             "image %s (web:1) of account acme is lost".formatted(image.imageId()),
             "image %s (web:2) of account acme is lost".formatted(copied.imageId()));
     assertThat(known(NORTH).storeId()).isEqualTo(new StoreId("st-new"));
-    assertThat(ImageStatuses.of(cluster.state, now(image))).isEqualTo(ImageStatus.LOST);
+    assertThat(ImageStatusResolver.of(cluster.state, now(image))).isEqualTo(ImageStatus.LOST);
     assertThat(cluster.again(away).state())
         .isInstanceOfSatisfying(
             TargetState.CreateFailed.class,

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.query.RestoreReader;
+import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
@@ -82,7 +82,9 @@ class SuspendedRightsTest {
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
     assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
     assertThat(Restore.of(cluster.state)).isEmpty();
-    assertThat(new RestoreReader(cluster.state).read().regions()).as("the reports stay").hasSize(3);
+    assertThat(new RestoreStatusReader(cluster.state).read().regions())
+        .as("the reports stay")
+        .hasSize(3);
   }
 
   @Test
@@ -93,11 +95,11 @@ class SuspendedRightsTest {
 
     stores.restore();
 
-    assertThat(new RestoreReader(cluster.state).read().keyChanges())
+    assertThat(new RestoreStatusReader(cluster.state).read().keyChanges())
         .extracting(OperationJson::kind)
         .containsExactly(OpenEnum.of(OperationJson.Kind.KEY_DISABLE));
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-    assertThat(new RestoreReader(cluster.state).read().keyChanges()).isEmpty();
+    assertThat(new RestoreStatusReader(cluster.state).read().keyChanges()).isEmpty();
   }
 
   @Test

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -189,7 +189,7 @@ final class TestName {
   }
 
   static Command change(VersionAction action, String image) {
-    return new NameCommand.ChangeVersion(image, action, false);
+    return new ImageVersionCommand.ChangeVersion(image, action, false);
   }
 
   void run(VersionAction action, String image) {
@@ -197,7 +197,7 @@ final class TestName {
   }
 
   static Command delete(String image, Optional<RegionId> region, boolean allVersions) {
-    return new NameCommand.DeleteVersions(
+    return new ImageVersionCommand.DeleteVersions(
         image,
         region.map(RegionId::value),
         allVersions,

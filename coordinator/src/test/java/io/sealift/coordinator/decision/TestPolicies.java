@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.TransferRule;
+import io.sealift.coordinator.rules.TransferModeSetting;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.TransferMode;
@@ -44,7 +44,7 @@ public final class TestPolicies {
             old.maxImages(),
             old.maxShares(),
             old.encryptedRegions(),
-            List.of(new TransferRule(Optional.empty(), Optional.empty(), transfer))));
+            List.of(new TransferModeSetting(Optional.empty(), Optional.empty(), transfer))));
   }
 
   public static EnginePolicy defaults(Set<RegionId> regions) {

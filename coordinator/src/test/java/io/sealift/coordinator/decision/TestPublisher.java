@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherKey;
 import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.publisher.PublisherStatement;
 import io.sealift.security.signature.Hashes;
 import io.sealift.security.ticket.Ed25519;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +33,7 @@ final class TestPublisher {
     return PublisherKey.parse(line()).fingerprint();
   }
 
-  String sign(ImageStatement statement) {
+  String sign(PublisherStatement statement) {
     byte[] hash = Hashes.newSha256().digest(PublisherSignature.message(statement));
     byte[] head = fields(ascii("sealift"), new byte[0], ascii("sha256"));
     byte[] signature = Ed25519.sign(pair.getPrivate(), joined(ascii("SSHSIG"), head, fields(hash)));

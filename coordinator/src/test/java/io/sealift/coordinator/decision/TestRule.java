@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision;
 
 import static java.util.Optional.empty;
 
-import io.sealift.coordinator.command.NameCommand.Replicate;
+import io.sealift.coordinator.command.ImageVersionCommand.Replicate;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.VersionApi.RuleChange;
 import io.sealift.protocol.api.VersionApi.RuleTarget;

@@ -3,9 +3,9 @@ package io.sealift.coordinator.decision;
 import static io.sealift.coordinator.TestCommands.submitImport;
 
 import io.sealift.coordinator.TestCommands;
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.lifecycle.SnapshotHealth;
+import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
 import io.sealift.coordinator.decision.region.PostRestoreRecords;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
@@ -22,7 +22,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImportRequest;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.ReportMessage;
@@ -45,7 +45,7 @@ final class TestStores {
 
   private final FakeRegions cluster;
   private final Map<SnapshotId, RegionId> directories = new TreeMap<>();
-  final Map<SnapshotId, FoundSnapshot> manifests = new HashMap<>();
+  final Map<SnapshotId, DiscoveredSnapshot> manifests = new HashMap<>();
   final Map<SnapshotId, ManifestProblem> problems = new HashMap<>();
   final List<KeyDescription> keys = new ArrayList<>();
 
@@ -85,7 +85,7 @@ final class TestStores {
     KeyReference key = snapshot.keyReference();
     manifests.putIfAbsent(
         snapshot.snapshotId(),
-        new FoundSnapshot(
+        new DiscoveredSnapshot(
             commit.plan().geometry(),
             commit.plan().digest(),
             commit.prepared(),
@@ -101,7 +101,7 @@ final class TestStores {
     manifests.remove(id);
   }
 
-  void putBack(RegionId region, FoundSnapshot found) {
+  void putBack(RegionId region, DiscoveredSnapshot found) {
     directories.put(found.snapshotId(), region);
     manifests.put(found.snapshotId(), found);
   }
@@ -122,7 +122,7 @@ final class TestStores {
       SnapshotId id = directory.getKey();
       if (directory.getValue().equals(head.region())
           && last.filter(before -> before.compareTo(id) >= 0).isEmpty()) {
-        List<FoundSnapshot> found =
+        List<DiscoveredSnapshot> found =
             Stream.ofNullable(problems.containsKey(id) ? null : manifests.get(id)).toList();
         ManifestProblem problem =
             problems.getOrDefault(
@@ -215,10 +215,11 @@ final class TestStores {
 
   void repair(Image image, int disk) {
     Snapshot broken = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
-    new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
+    new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
         .markDamaged(broken, "a flipped bit");
     cluster.now = cluster.now.plusSeconds(1);
-    cluster.done(image.account(), new HealthCommand.RepairImage(image.imageId(), Optional.empty()));
+    cluster.done(
+        image.account(), new SnapshotRepairCommand.RepairImage(image.imageId(), Optional.empty()));
   }
 
   Image repaired(Image image) {

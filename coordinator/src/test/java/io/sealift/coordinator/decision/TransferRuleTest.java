@@ -10,7 +10,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.TransferRule;
+import io.sealift.coordinator.rules.TransferModeSetting;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -26,7 +26,8 @@ class TransferRuleTest {
   private static FakeRegions cluster(String... rules) {
     EnginePolicy policy = TestPolicies.defaults(Set.of(NORTH, SOUTH));
     CatalogPolicy old = policy.catalog();
-    List<TransferRule> transfers = Stream.of(rules).map(TransferRule.TYPE.parser()).toList();
+    List<TransferModeSetting> transfers =
+        Stream.of(rules).map(TransferModeSetting.TYPE.parser()).toList();
     return new FakeRegions(
         TestPolicies.withCatalog(
             policy,

@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.state.Webhook;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ class VersionMessagesTest {
     web.cluster.state.apply(hook.key(), hook);
     web.imports(2);
 
-    web.run(new NameCommand.ChangeVersion("web:2", VersionAction.WITHDRAW, false));
+    web.run(new ImageVersionCommand.ChangeVersion("web:2", VersionAction.WITHDRAW, false));
 
     assertThat(Webhook.require(web.cluster.state, "wh-1").pending())
         .map(event -> event.type() + " " + event.version().orElseThrow())

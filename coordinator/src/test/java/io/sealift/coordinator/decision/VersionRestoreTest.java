@@ -7,15 +7,15 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand.Replicate;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand.Replicate;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
-import io.sealift.coordinator.query.RestoreReader;
+import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
@@ -153,7 +153,8 @@ class VersionRestoreTest {
   void numbersAreLeftOutAfterTheConfirmationWhileSnapshotsCannotBeRead() {
     restore();
     confirm();
-    UnreadSnapshots unread = UnreadSnapshots.of(cluster.state, SOUTH).with(new KeyId("key-1"));
+    UnreadableSnapshotsMarker unread =
+        UnreadableSnapshotsMarker.of(cluster.state, SOUTH).with(new KeyId("key-1"));
     cluster.state.apply(unread.key(), unread);
 
     assertThat(web.imported().version()).hasToString("web:1002");
@@ -200,7 +201,7 @@ class VersionRestoreTest {
     confirm();
 
     web.stores.problems.clear();
-    UnreadSnapshots unread = new UnreadSnapshots(NORTH, List.of(), true);
+    UnreadableSnapshotsMarker unread = new UnreadableSnapshotsMarker(NORTH, List.of(), true);
     cluster.state.apply(unread.key(), unread);
     web.work();
     web.imported(ACME, web.request("db", empty(), empty(), empty()));
@@ -230,13 +231,13 @@ class VersionRestoreTest {
     assertThat(Restore.isUnconfirmed(cluster.state)).as("keys are destroyed on time").isFalse();
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
     assertThat(web.latest()).isEqualTo(1);
-    RestoreJson shown = new RestoreReader(cluster.state).read();
+    RestoreJson shown = new RestoreStatusReader(cluster.state).read();
     assertThat(shown.confirmed()).isFalse();
     assertThat(shown.restoredAt()).isPresent();
     assertThat(shown.rules()).extracting(RestoreJson.HeldRule::name).containsExactly("web");
 
     confirm();
     assertThat(web.latest()).isEqualTo(2);
-    assertThat(new RestoreReader(cluster.state).read().confirmed()).isTrue();
+    assertThat(new RestoreStatusReader(cluster.state).read().confirmed()).isTrue();
   }
 }

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.TargetCopy;

@@ -12,11 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
@@ -323,7 +323,7 @@ class VersionsTest {
     Image second = web.imported();
 
     web.run(VersionAction.ROLLBACK, "web:2");
-    assertThat(ImageStatuses.listed(cluster.state, second)).isEqualTo(ImageStatus.DEPRECATED);
+    assertThat(ImageStatusResolver.listed(cluster.state, second)).isEqualTo(ImageStatus.DEPRECATED);
     assertThat(deprecated()).containsExactly(second);
 
     web.run(modify(second, empty(), Optional.of("Available"), empty()));

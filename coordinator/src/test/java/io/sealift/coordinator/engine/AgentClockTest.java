@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.audit.RecordedAudits;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.TestSigner;
@@ -34,11 +34,11 @@ class AgentClockTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final RegionId SOUTH = new RegionId("south");
 
-  private final JobDecider decider =
-      new JobDecider(
+  private final EngineDecider decider =
+      new EngineDecider(
           TestPolicies.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier());
-  private final EngineInputs inputs =
-      new EngineInputs(
+  private final InputRecordProcessor inputs =
+      new InputRecordProcessor(
           decider,
           (known, headers, value, now) -> new AccountId("alice"),
           new RecordedAudits(() -> NOW).audits(),

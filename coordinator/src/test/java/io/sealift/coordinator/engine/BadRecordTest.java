@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.RecordedAudits;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.TestSigner;
@@ -53,9 +53,9 @@ class BadRecordTest {
   }
 
   private final ClusterState state = new ClusterState();
-  private final EngineInputs inputs =
-      new EngineInputs(
-          new JobDecider(
+  private final InputRecordProcessor inputs =
+      new InputRecordProcessor(
+          new EngineDecider(
               TestPolicies.defaults(Set.of(SOUTH)),
               new RandomIdSource(),
               TestSigner.SIGNER.verifier()),

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.account.AccessKeyUseTracker;
-import io.sealift.coordinator.account.RecordAuthenticator;
+import io.sealift.coordinator.account.KafkaRecordAuthenticator;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.audit.RecordedAudits;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.AccessScope;
@@ -62,19 +62,19 @@ final class BadRequestRecordTest {
   private final ClusterState state =
       TestRegions.state(new RegionId("south"), new RegionId("north"));
   private final RecordedAudits audits = new RecordedAudits(() -> NOW);
-  private EngineInputs inputs;
+  private InputRecordProcessor inputs;
   private SecretSealer sealer;
 
   @BeforeEach
   void accounts(@TempDir Path directory) throws Exception {
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     inputs =
-        new EngineInputs(
-            new JobDecider(
+        new InputRecordProcessor(
+            new EngineDecider(
                 TestPolicies.defaults(Set.of(new RegionId("south"), new RegionId("north"))),
                 new RandomIdSource(),
                 TestSigner.SIGNER.verifier()),
-            new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new AccessKeyUseTracker()),
+            new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, new AccessKeyUseTracker()),
             audits.audits(),
             () -> NOW,
             new EngineMetrics(new SimpleMeterRegistry()));

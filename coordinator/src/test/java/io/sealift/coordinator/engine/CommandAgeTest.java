@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.TestSigner;
@@ -34,13 +34,13 @@ class CommandAgeTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final AccountId ACCOUNT = new AccountId("alice");
 
-  private final JobDecider decider =
-      new JobDecider(
+  private final EngineDecider decider =
+      new EngineDecider(
           TestPolicies.defaults(Set.of(new RegionId("south"))),
           new RandomIdSource(),
           TestSigner.SIGNER.verifier());
-  private final EngineInputs inputs =
-      new EngineInputs(
+  private final InputRecordProcessor inputs =
+      new InputRecordProcessor(
           decider,
           (known, headers, value, now) -> ACCOUNT,
           new RecordedAudits(() -> NOW).audits(),

@@ -9,7 +9,7 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -72,17 +72,17 @@ class EngineTracesTest {
             }
           });
   private final RecordedAudits audits = new RecordedAudits(() -> NOW);
-  private final JobDecider decider = decider();
-  private final EngineInputs inputs =
-      new EngineInputs(
+  private final EngineDecider decider = decider();
+  private final InputRecordProcessor inputs =
+      new InputRecordProcessor(
           decider,
           (known, headers, value, now) -> ACCOUNT,
           audits.audits(),
           () -> NOW,
           new EngineMetrics(new SimpleMeterRegistry()));
 
-  private static JobDecider decider() {
-    return new JobDecider(
+  private static EngineDecider decider() {
+    return new EngineDecider(
         TestPolicies.defaults(Set.of(new RegionId("south"))),
         new RandomIdSource(),
         TestSigner.SIGNER.verifier());
@@ -141,7 +141,7 @@ class EngineTracesTest {
   }
 
   private Optional<TraceParent> publishedAgain(ClusterState other) {
-    JobDecider successor = decider();
+    EngineDecider successor = decider();
     Changes changes = new Changes(other, NOW);
     // Long enough for a task that nobody has started.
     for (int second = 1; changes.tasks().isEmpty() && second <= 60; second++) {

@@ -76,7 +76,7 @@ public abstract class JobJournalContract {
       owner.claim("coordinator-2");
 
       assertThatThrownBy(() -> deposed.append(put(FIRST), Outbox.EMPTY))
-          .isInstanceOf(JournalLostException.class);
+          .isInstanceOf(JournalAccessLostException.class);
       owner.append(put(SECOND), Outbox.EMPTY);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
@@ -32,7 +32,7 @@ class JournalFollowerTest {
 
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
-  private final ClusterView view = new ClusterView();
+  private final ClusterStateReplica view = new ClusterStateReplica();
   private final List<Entity> seen = new ArrayList<>();
   private final JournalFollower follower = new JournalFollower(view, seen::add);
   private long offset;

@@ -31,9 +31,9 @@ class MemoryJournalTest extends JobJournalContract {
 
     @Override
     public void append(Map<String, Optional<Entity>> records, Outbox outbox)
-        throws JournalLostException {
+        throws JournalAccessLostException {
       if (journal.isFenced(generation)) {
-        throw new JournalLostException("cannot append", new IOException("deposed"));
+        throw new JournalAccessLostException("cannot append", new IOException("deposed"));
       }
       journal.land(generation, records);
     }

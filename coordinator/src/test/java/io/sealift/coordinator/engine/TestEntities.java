@@ -16,10 +16,10 @@ import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.ResourceGroup;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
-import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetState;
@@ -28,6 +28,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.Generation;
 import io.sealift.model.ImageId;
@@ -35,7 +36,6 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
@@ -178,7 +178,7 @@ final class TestEntities {
   private static void stacks(Map<String, Entity> all) {
     all.put(
         "stack",
-        new Stack(
+        new RosStack(
             "c0ffee00-0000-3000-8000-000000000001",
             ACCOUNT,
             NORTH,
@@ -194,7 +194,7 @@ final class TestEntities {
             Optional.empty()));
     all.put(
         "stack-rolled-back",
-        new Stack(
+        new RosStack(
             "c0ffee00-0000-3000-8000-000000000002",
             ACCOUNT,
             NORTH,
@@ -203,7 +203,7 @@ final class TestEntities {
             Map.of(),
             Optional.of("rg-1"),
             Optional.empty(),
-            Optional.of(Stack.Rollback.DONE),
+            Optional.of(RosStack.Rollback.DONE),
             AT,
             Map.of(),
             Optional.empty(),
@@ -227,7 +227,7 @@ final class TestEntities {
 
   private static Snapshot snapshot(boolean copied) {
     PreparedSnapshot prepared =
-        new PreparedSnapshot(TARGET, new SealId("c-2"), new WrappedKey(KEY, 2, "d3JhcHBlZA=="));
+        new PreparedSnapshot(TARGET, new DataKeyId("c-2"), new WrappedKey(KEY, 2, "d3JhcHBlZA=="));
     Optional<SnapshotId> made = Optional.of(TARGET).filter(id -> copied);
     return new Snapshot(
         TARGET,
@@ -238,7 +238,7 @@ final class TestEntities {
         KeyReference.SERVICE,
         copied ? Snapshot.Status.AVAILABLE : Snapshot.Status.CREATING,
         JOB,
-        made.map(id -> new SourceSnapshot(NORTH, SOURCE, new SealId("c-1"))),
+        made.map(id -> new SourceSnapshot(NORTH, SOURCE, new DataKeyId("c-1"))),
         made.map(id -> prepared),
         made.map(id -> new SnapshotId("s-older")),
         copied ? 12_345 : 0,

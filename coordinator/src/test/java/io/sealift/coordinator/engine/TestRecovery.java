@@ -5,7 +5,6 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.DigestMismatch;
-import io.sealift.coordinator.state.EndedTerms;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HighestUsedVersion;
@@ -15,10 +14,12 @@ import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PastEngineTerms;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Region;
-import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
@@ -28,8 +29,7 @@ import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.UnconfirmedImageName;
-import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
@@ -50,7 +50,7 @@ import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.WeeklyHours;
 import io.sealift.protocol.message.JournalHistory;
-import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,7 +90,7 @@ final class TestRecovery {
     all.put(
         "region-store-missing", store.missing(Optional.of(new StoreId("st-2")), TestEntities.AT));
     all.put("journal-revision", new JournalRevision("second", 42));
-    all.put("ended-terms", new EndedTerms(List.of(new JournalHistory.Term("first", 40))));
+    all.put("ended-terms", new PastEngineTerms(List.of(new JournalHistory.Term("first", 40))));
     all.put(
         "used-number", new HighestUsedVersion(new ImageNameId(new AccountId("acme"), "web"), 7));
     all.put(
@@ -140,10 +140,10 @@ final class TestRecovery {
     addAccessKeys(all, account);
     all.put(
         "held-name", new UnconfirmedImageName(new ImageNameId(account, "web"), TestEntities.AT));
-    all.put("unknown-store", new UnknownStore(TestEntities.SOUTH));
+    all.put("unknown-store", new PreexistingSnapshotsMarker(TestEntities.SOUTH));
     all.put(
         "unread-snapshots",
-        new UnreadSnapshots(TestEntities.SOUTH, List.of(new KeyId("key-1")), false));
+        new UnreadableSnapshotsMarker(TestEntities.SOUTH, List.of(new KeyId("key-1")), false));
     all.put(
         "finished-restore", new FinishedRestore(TestEntities.AT, List.of(TestEntities.SOUTH), 7));
     return all;
@@ -188,7 +188,7 @@ final class TestRecovery {
                     "ak-host",
                     Optional.empty(),
                     true,
-                    new DecisionStamp(1, 2),
+                    new DecisionSequenceNumber(1, 2),
                     Optional.of(new Revocations.Recovery("ak-host", TestEntities.SOUTH, 3))))));
     all.put("quota", new Quota(account, new RegionId("south-1"), 1L << 40));
     all.put("access-key-use", new AccessKeyUse("ak-host", TestEntities.AT));
@@ -220,7 +220,7 @@ final class TestRecovery {
         "suspended-region",
         new SuspendedRight.SuspendedRegion(south),
         "region-rate",
-        new RegionRate(south, Optional.of(65_536L), 2),
+        new RegionRateLimit(south, Optional.of(65_536L), 2),
         "region-settings",
         new RegionSettings(
             south,

@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.model.FailureCode;
 import io.sealift.model.TaskId;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,9 @@ final class TestTasks {
         "task-check",
         task(
             new CopyTask.Check(
-                List.of(new SnapshotCheck(TARGET, "ab".repeat(32), TestDigests.of(TARGET), 0, 8)),
+                List.of(
+                    new SnapshotVerificationRange(
+                        TARGET, "ab".repeat(32), TestDigests.of(TARGET), 0, 8)),
                 Optional.of(1L << 20),
                 Optional.of(new Scrub.Pass(AT, new Scrub.Position(AT, TARGET, 8), 0)))));
     all.put(

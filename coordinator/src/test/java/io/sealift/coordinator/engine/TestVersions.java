@@ -4,7 +4,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Share;
@@ -21,7 +21,7 @@ import io.sealift.model.digest.ImageDigest;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.model.release.ReleaseNumber;
 import io.sealift.protocol.api.Build;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.publisher.PublisherKey;
@@ -42,7 +42,7 @@ final class TestVersions {
     return new FollowingHost(
         WEB,
         WEB.account(),
-        new FollowApi.HostReport(
+        new HostReportApi.HostReport(
             "web",
             TestEntities.SOUTH,
             "pve1",
@@ -99,21 +99,21 @@ final class TestVersions {
         "suspended-share",
         new SuspendedRight.SuspendedShare(share),
         "name",
-        new NameRecord(
+        new ImageNameRecord(
             WEB,
             7,
             Optional.of(rule()),
             List.of(
-                new NameRecord.WithdrawnBuild(
+                new ImageNameRecord.WithdrawnBuild(
                     6,
                     new Build(
                         ImageDigest.of(List.of(TestDigests.of("web"))),
                         Optional.of("UEFI"),
                         Optional.of("arm64"),
                         Optional.of("Debian")))),
-            Optional.of(new NameRecord.DecisionCounter(1_767_225_600, 7))),
+            Optional.of(new ImageNameRecord.DecisionCounter(1_767_225_600, 7))),
         "name-without-rule",
-        new NameRecord(WEB, 7, Optional.empty(), List.of(), Optional.empty()),
+        new ImageNameRecord(WEB, 7, Optional.empty(), List.of(), Optional.empty()),
         "image-version",
         new Version(
             WEB.version(8),

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionTraffic;
@@ -54,7 +54,7 @@ class ClusterGaugesTest {
   private static final AccountId ALICE = new AccountId("alice");
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final ClusterView view = TestRegions.view(EAST, WEST);
+  private final ClusterStateReplica view = TestRegions.view(EAST, WEST);
   private final LiveAgents agents = new LiveAgents();
   private final ProgressAggregator progress = new ProgressAggregator();
   private final ClusterGauges gauges = new ClusterGauges(view, agents, progress, registry);

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.IncrementalRuleScanner;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.TestRegions;
@@ -21,7 +21,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.telemetry.SiteMetricNames;
@@ -52,13 +52,13 @@ class RuleGaugesTest {
           List.of());
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final ClusterView view = TestRegions.view(EAST, WEST);
+  private final ClusterStateReplica view = TestRegions.view(EAST, WEST);
   private final ClusterGauges gauges =
       new ClusterGauges(view, new LiveAgents(), new ProgressAggregator(), registry);
 
   private ImageNameId rule(String name, Optional<ReplicationRule> rule) {
-    NameRecord named =
-        new NameRecord(
+    ImageNameRecord named =
+        new ImageNameRecord(
             new ImageNameId(new AccountId("alice"), name), 0, rule, List.of(), Optional.empty());
     view.apply(named.key(), named);
     return named.id();
@@ -160,8 +160,8 @@ class RuleGaugesTest {
     ImageNameId web = rule("web", Optional.empty());
     image(web.version(1), EAST, 900);
     image(web.version(2), EAST, 600);
-    NameRecord rolledBack =
-        view.read(state -> NameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 3);
+    ImageNameRecord rolledBack =
+        view.read(state -> ImageNameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 3);
     view.apply(rolledBack.key(), rolledBack);
     host(web, "old", "one", 1);
     host(web, "old", "two", 1);
@@ -192,7 +192,7 @@ class RuleGaugesTest {
         new FollowingHost(
             image,
             image.account(),
-            StrictJson.mapper().convertValue(report, FollowApi.HostReport.class),
+            StrictJson.mapper().convertValue(report, HostReportApi.HostReport.class),
             NOW);
     view.apply(host.key(), host);
   }
@@ -212,8 +212,8 @@ class RuleGaugesTest {
 
     Version withdrawn =
         view.read(state -> Version.of(state, web.version(2))).withStatus(Version.Status.WITHDRAWN);
-    NameRecord rolledBack =
-        view.read(state -> NameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 2);
+    ImageNameRecord rolledBack =
+        view.read(state -> ImageNameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 2);
     view.apply(withdrawn.key(), withdrawn);
     view.apply(rolledBack.key(), rolledBack);
 

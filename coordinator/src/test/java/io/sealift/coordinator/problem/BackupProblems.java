@@ -1,6 +1,6 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.Problem;
 import java.time.Instant;
@@ -13,10 +13,10 @@ public final class BackupProblems {
 
   /** Returns the problems that need a person, as the notifier gets them. */
   public static List<String> urgent(BackupApi.BackupsJson backups) {
-    List<Finding> found = new ArrayList<>();
+    List<ProblemFinding> found = new ArrayList<>();
     BackupChecks.check(backups, List.of(), found);
     return found.stream()
-        .map(finding -> finding.since(Instant.EPOCH).seenBy(Identity.NOBODY, List.of()))
+        .map(finding -> finding.since(Instant.EPOCH).seenBy(CallerIdentity.NOBODY, List.of()))
         .filter(Problem::needsPerson)
         .map(problem -> problem.code() + " " + problem.subject())
         .toList();

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -16,7 +16,7 @@ public final class FuzzedProblems {
 
   public static List<Problem> of(
       ClusterState state, RegionReader regions, CatalogPolicy policy, Instant now) {
-    List<Finding> found = new ArrayList<>();
+    List<ProblemFinding> found = new ArrayList<>();
     ImageChecks images = new ImageChecks(state, (source, target) -> false);
     List<RegionJson> all = regions.withoutTargets(state, now);
     for (RegionJson region : all) {
@@ -29,6 +29,6 @@ public final class FuzzedProblems {
     ClusterChecks.clocks(state, regions.agents(), now, found);
 
     found.forEach(finding -> finding.since(now));
-    return RootCauses.fold(found, Identity.NOBODY);
+    return RootCauseAnalysis.fold(found, CallerIdentity.NOBODY);
   }
 }

@@ -115,7 +115,7 @@ final class FeedsTest {
 
     registrations.handle(record(Topics.agents(west), "east-2", agent(), NOW));
     registrations.handle(record(Topics.agents(west), "east-1", null, NOW));
-    new ProgressFeed(aggregator, visitor -> visitor.accept(state), () -> now)
+    new ProgressReportConsumer(aggregator, visitor -> visitor.accept(state), () -> now)
         .handle(record(Topics.reports(west), "j-1", running("j-1"), NOW));
 
     assertThat(agents.all())
@@ -126,8 +126,8 @@ final class FeedsTest {
 
   @Test
   void progressIsTakenNonsenseSkippedAndWhatIsOldSwept() {
-    ProgressFeed consumer =
-        new ProgressFeed(aggregator, visitor -> visitor.accept(state), () -> now);
+    ProgressReportConsumer consumer =
+        new ProgressReportConsumer(aggregator, visitor -> visitor.accept(state), () -> now);
     consumer.handle(record(PROGRESS, "j-1", running("j-1"), NOW));
     consumer.handle(record(PROGRESS, "j-1", "{}".getBytes(UTF_8), NOW));
     consumer.handle(record(PROGRESS, "j-1", null, NOW));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.IdClaimed;
 import io.sealift.protocol.message.Endpoint;
@@ -51,7 +51,7 @@ class IdClaimsTest {
   @Test
   void theSuccessorOfAStoppedAgentGetsItsIdAtOnce() {
     register();
-    agents.left(new AgentName(EAST, ID));
+    agents.left(new QualifiedAgentId(EAST, ID));
 
     assertThat(claim("moved", NEW)).contains(grant("moved"));
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.time.Duration;
@@ -46,9 +46,9 @@ final class LiveAgentsTest {
   @Test
   void anAgentThatLeftIsGone() {
     agents.recordRegistration(agent("east-1", EAST, 1), NOW);
-    agents.left(new AgentName(EAST, new AgentId("east-1")));
+    agents.left(new QualifiedAgentId(EAST, new AgentId("east-1")));
     assertThat(agents.all()).isEmpty();
-    assertThat(agents.isAlive(new AgentName(EAST, new AgentId("east-1")), NOW)).isFalse();
+    assertThat(agents.isAlive(new QualifiedAgentId(EAST, new AgentId("east-1")), NOW)).isFalse();
   }
 
   @Test
@@ -56,7 +56,7 @@ final class LiveAgentsTest {
     agents.recordRegistration(agent("agent-1", EAST, 1), NOW);
     agents.recordRegistration(agent("agent-1", WEST, 2), NOW);
     assertThat(agents.all()).extracting(AgentRegistered::region).containsExactly(EAST, WEST);
-    agents.left(new AgentName(WEST, new AgentId("agent-1")));
+    agents.left(new QualifiedAgentId(WEST, new AgentId("agent-1")));
     assertThat(agents.aliveIn(EAST, NOW)).hasSize(1);
     assertThat(agents.aliveIn(WEST, NOW)).isEmpty();
   }

@@ -30,7 +30,7 @@ class TransferRuleTest {
             1,
             1,
             Set.of(),
-            ConfigType.listOf(TransferRule.TYPE)
+            ConfigType.listOf(TransferModeSetting.TYPE)
                 .parser()
                 .apply("bank=plain, north>south=compact, full"));
 
@@ -49,7 +49,7 @@ class TransferRuleTest {
             1,
             1,
             Set.of(),
-            List.of(TransferRule.TYPE.parser().apply(setting)));
+            List.of(TransferModeSetting.TYPE.parser().apply(setting)));
 
     assertThatThrownBy(() -> policy.transfer(acme, north, north, Optional.of(wanted)))
         .hasMessageContaining("copy.transfer allows only");

@@ -17,7 +17,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -151,7 +151,7 @@ final class BitRot {
   private List<String> unfinished() {
     return Stream.concat(
             cluster.model.unfinished().stream()
-                .filter(work -> !work.contains(SnapshotCheck.SCRUB.value())),
+                .filter(work -> !work.contains(SnapshotVerificationRange.SCRUB.value())),
             snapshots().filter(this::needsWork).map(Snapshot::toString))
         .toList();
   }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.simulation;
 
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ record CheckSteps(Cluster cluster, SimulatedAgent agent) {
   List<SimulatedAgent.Step> of(TaskMessage.VerifySnapshots task) {
     List<SnapshotProblem> problems = new ArrayList<>();
     List<SimulatedAgent.Step> steps = new ArrayList<>();
-    for (SnapshotCheck check : task.snapshots()) {
+    for (SnapshotVerificationRange check : task.snapshots()) {
       steps.add(
           attempt -> {
             if (!isIntact(check)) {
@@ -33,7 +33,7 @@ record CheckSteps(Cluster cluster, SimulatedAgent agent) {
     return steps;
   }
 
-  private boolean isIntact(SnapshotCheck check) {
+  private boolean isIntact(SnapshotVerificationRange check) {
     SimulatedStore.@Nullable Directory directory =
         agent.region.store.directories.get(check.snapshotId());
     return directory != null

@@ -17,7 +17,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.KeyDescription;
-import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingDifferences;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import java.time.Duration;
@@ -298,8 +298,8 @@ final class Cluster {
   }
 
   private void reportNewer(SimulatedRegion region, List<KeyDescription> keys) {
-    KeyRingFindings ring =
-        new KeyRingFindings(new KeyRingId(KeyRingId.PREFIX + "1"), List.of(), List.of(), keys);
+    KeyRingDifferences ring =
+        new KeyRingDifferences(new KeyRingId(KeyRingId.PREFIX + "1"), List.of(), List.of(), keys);
     report(
         new ReportMessage.KeyRingChecked(
             region.agents.get(0).id,

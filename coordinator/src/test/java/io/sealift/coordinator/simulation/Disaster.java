@@ -22,7 +22,7 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnconfirmedImageName;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
@@ -251,7 +251,7 @@ final class Disaster {
             view.work().openTargets().stream(),
             view.byPrefix(CopyTask.KIND).values().stream(),
             view.byPrefix(PendingSnapshotDeletion.KIND).values().stream(),
-            view.byPrefix(UnreadSnapshots.KIND).values().stream(),
+            view.byPrefix(UnreadableSnapshotsMarker.KIND).values().stream(),
             disabledKeys())
         .flatMap(work -> work.map(Object::toString))
         .toList();

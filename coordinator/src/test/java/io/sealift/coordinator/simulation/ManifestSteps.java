@@ -1,10 +1,10 @@
 package io.sealift.coordinator.simulation;
 
 import io.sealift.model.AttemptId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskMessage;
@@ -50,10 +50,10 @@ final class ManifestSteps {
   }
 
   private void page(AttemptId attempt, List<SnapshotId> ids) throws SimulatedFailure {
-    List<FoundSnapshot> snapshots = new ArrayList<>();
+    List<DiscoveredSnapshot> snapshots = new ArrayList<>();
     List<ManifestProblem> problems = new ArrayList<>();
     for (SnapshotId id : ids) {
-      Optional<FoundSnapshot> found =
+      Optional<DiscoveredSnapshot> found =
           Optional.ofNullable(agent.region.store.directories.get(id))
               .flatMap(directory -> directory.found);
       if (found.isEmpty()) {
@@ -68,7 +68,7 @@ final class ManifestSteps {
       }
       WrappedKey key = found.get().prepared().wrappedKey();
       try {
-        SealId unused = agent.region.keys.unwrap(key);
+        DataKeyId unused = agent.region.keys.unwrap(key);
         snapshots.add(found.get());
       } catch (SimulatedFailure e) {
         if (e.code.retryable()) {

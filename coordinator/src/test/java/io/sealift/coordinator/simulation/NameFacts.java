@@ -3,7 +3,7 @@ package io.sealift.coordinator.simulation;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -39,7 +39,7 @@ record NameFacts(
     }
     return new NameFacts(
         id,
-        state.find(NameRecord.class, NameRecord.KIND + id).flatMap(NameRecord::rule),
+        state.find(ImageNameRecord.class, ImageNameRecord.KIND + id).flatMap(ImageNameRecord::rule),
         images,
         records);
   }

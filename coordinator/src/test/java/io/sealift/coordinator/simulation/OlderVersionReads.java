@@ -1,6 +1,6 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.model.SealId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentFileName;
 import java.util.EnumSet;
@@ -39,7 +39,7 @@ final class OlderVersionReads {
       seen.add(Result.DELETED);
       return Optional.empty();
     }
-    SealId key;
+    DataKeyId key;
     try {
       key = region.keys.unwrap(cluster.prepared(older).wrappedKey());
     } catch (SimulatedFailure e) {

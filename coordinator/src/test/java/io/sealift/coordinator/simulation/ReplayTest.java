@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.engine.MemoryJournal;
@@ -64,7 +64,7 @@ class ReplayTest {
       cluster.scheduler.runUntil(step * STEP_MILLIS);
       Optional<ClusterState> live = cluster.ownersState();
       if (live.isPresent()) {
-        JobDecider decider = decider(cluster);
+        EngineDecider decider = decider(cluster);
         Instant now = cluster.scheduler.now();
         Changes changes = new Changes(live.get(), now);
         cluster.reports.forEach(report -> decider.report(changes, report, now));
@@ -85,8 +85,9 @@ class ReplayTest {
     assertSame(changes.state(), cluster.journal.replayed(MemoryJournal.Order.ALL), "undone");
   }
 
-  private static JobDecider decider(Cluster cluster) {
-    JobDecider decider = new JobDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier());
+  private static EngineDecider decider(Cluster cluster) {
+    EngineDecider decider =
+        new EngineDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier());
     Instant now = cluster.scheduler.now();
     for (RegionId region : Cluster.Size.USUAL.regions()) {
       decider.agentRegistered(TestAgents.agent("agent-1", region, 4, 4, now), now);
@@ -94,7 +95,8 @@ class ReplayTest {
     return decider;
   }
 
-  private static void askForEverythingAgain(Cluster cluster, JobDecider decider, Changes changes) {
+  private static void askForEverythingAgain(
+      Cluster cluster, EngineDecider decider, Changes changes) {
     Instant now = cluster.scheduler.now();
     for (Cluster.Input input : cluster.commands) {
       if (input instanceof Cluster.FromApi api) {

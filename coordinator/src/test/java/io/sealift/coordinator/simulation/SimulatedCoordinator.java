@@ -2,14 +2,14 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.EngineTime;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.decision.message.TaskMessageFactory;
-import io.sealift.coordinator.decision.message.TaskTickets;
+import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.engine.JobJournal;
 import io.sealift.coordinator.engine.MemoryJournal;
 import io.sealift.coordinator.state.CopyJob;
@@ -55,12 +55,12 @@ final class SimulatedCoordinator {
   /** The result of a claim, and the coordinator's memory until it loses the engine. */
   private static final class Ownership {
     final JobJournal.ClaimResult claimed;
-    final JobDecider decider;
+    final EngineDecider decider;
     final EngineTime time;
     Offsets offsets;
 
     Ownership(
-        JobJournal.ClaimResult claimed, JobDecider decider, EngineTime time, Offsets offsets) {
+        JobJournal.ClaimResult claimed, EngineDecider decider, EngineTime time, Offsets offsets) {
       this.claimed = claimed;
       this.decider = decider;
       this.time = time;
@@ -136,7 +136,7 @@ final class SimulatedCoordinator {
     ownership =
         new Ownership(
             claimed,
-            new JobDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier()),
+            new EngineDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier()),
             EngineTime.after(claimed.state(), wallClock(), nanos()),
             cluster.committed);
     List<CopyJobId> running =
@@ -217,7 +217,8 @@ final class SimulatedCoordinator {
   }
 
   private List<TaskMessage> tasks(Ownership held, Changes changes, Instant now) {
-    TaskTickets tickets = new TaskTickets(ticket -> "ticket", now, EnginePolicy.TICKET_VALIDITY);
+    TaskTicketIssuer tickets =
+        new TaskTicketIssuer(ticket -> "ticket", now, EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory writer =
         new TaskMessageFactory(held.claimed.state(), tickets, TestSigner.SIGNER);
     List<TaskMessage> messages = new ArrayList<>();

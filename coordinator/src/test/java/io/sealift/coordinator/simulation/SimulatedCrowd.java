@@ -6,7 +6,7 @@ import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.rules.CreateImageRules;
+import io.sealift.coordinator.rules.CreateImageValidator;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -126,7 +126,7 @@ final class SimulatedCrowd {
   }
 
   private static ImageId image(int number) {
-    return CreateImageRules.idOf(CROWD, "make-" + number);
+    return CreateImageValidator.idOf(CROWD, "make-" + number);
   }
 
   /** Adds the further images. They share one disk, and belong to 100 accounts. */

@@ -5,11 +5,11 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
@@ -69,11 +69,11 @@ final class SimulatedKeys {
     return key;
   }
 
-  WrappedKey wrap(KeyReference reference, SealId dataKey) throws SimulatedFailure {
+  WrappedKey wrap(KeyReference reference, DataKeyId dataKey) throws SimulatedFailure {
     return new WrappedKey(usable(reference.value()).keyId(), 1, region + ":" + dataKey);
   }
 
-  SealId unwrap(WrappedKey wrapped) throws SimulatedFailure {
+  DataKeyId unwrap(WrappedKey wrapped) throws SimulatedFailure {
     usable(
         keys.entrySet().stream()
             .filter(entry -> entry.getValue().keyId().equals(wrapped.keyId()))
@@ -84,12 +84,12 @@ final class SimulatedKeys {
   }
 
   /** What the wrapped key holds, whatever state its key is in. */
-  SealId dataKey(WrappedKey wrapped) throws SimulatedFailure {
+  DataKeyId dataKey(WrappedKey wrapped) throws SimulatedFailure {
     String[] parts = wrapped.blob().split(":", 2);
     if (!parts[0].equals(region.value())) {
       throw new SimulatedFailure(FailureCode.KEY_NOT_FOUND);
     }
-    return new SealId(parts[1]);
+    return new DataKeyId(parts[1]);
   }
 
   KeyDescription change(TaskMessage.ChangeKey task) throws SimulatedFailure {

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.simulation;
 
 import io.sealift.model.AttemptId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.SegmentFileName;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 /** A region's store: the plain text, the data key and the attempt of each file. */
 final class SimulatedStore {
   /** What a segment file holds; {@code salt} is the attempt that sealed it first. */
-  record Content(SealId dataKey, String plain, AttemptId salt, boolean complete, long writtenAt) {
+  record Content(
+      DataKeyId dataKey, String plain, AttemptId salt, boolean complete, long writtenAt) {
     String digest() {
       return digestOf(dataKey + plain + salt);
     }
@@ -37,11 +38,11 @@ final class SimulatedStore {
     Optional<Manifest> manifest = Optional.empty();
 
     /** What a rebuild reads in the manifest. */
-    Optional<FoundSnapshot> found = Optional.empty();
+    Optional<DiscoveredSnapshot> found = Optional.empty();
   }
 
   /** A manifest names the files that count. */
-  record Manifest(SealId dataKey, List<SegmentFileName> segments) {
+  record Manifest(DataKeyId dataKey, List<SegmentFileName> segments) {
     String digest() {
       return digestOf(toString());
     }

@@ -5,9 +5,9 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.PreparedSnapshot;
@@ -122,7 +122,7 @@ final class StoreAudit {
     require(view.segments().of(id).isEmpty(), "the journal still has segments", snapshot);
     manifest.segments().forEach(name -> requireFile(snapshot, directory, name));
     try {
-      SealId key = cluster.region(snapshot.region()).keys.dataKey(prepared.wrappedKey());
+      DataKeyId key = cluster.region(snapshot.region()).keys.dataKey(prepared.wrappedKey());
       require(key.equals(prepared.sealId()), "R25: wraps another data key", snapshot);
     } catch (SimulatedFailure e) {
       throw new AssertionError("R25: cannot be opened in its region: " + snapshot, e);
@@ -139,7 +139,7 @@ final class StoreAudit {
 
   private void requireForeign(RegionId region, PreparedSnapshot prepared) {
     try {
-      SealId opened = cluster.region(region).keys.dataKey(prepared.wrappedKey());
+      DataKeyId opened = cluster.region(region).keys.dataKey(prepared.wrappedKey());
       throw new AssertionError("R25: " + region + " opens " + prepared + " as " + opened);
     } catch (SimulatedFailure e) {
       require(e.code == FailureCode.KEY_NOT_FOUND, "R25: refused as " + e.code, prepared);
@@ -186,11 +186,11 @@ final class StoreAudit {
 
   /** No two snapshots share a data key. */
   void requireOwnKeys(Map<SnapshotId, PreparedSnapshot> prepared) {
-    Map<SealId, Snapshot> owners = new HashMap<>();
+    Map<DataKeyId, Snapshot> owners = new HashMap<>();
     for (SnapshotId id : prepared.keySet()) {
       Optional<Snapshot> found = view.find(Snapshot.class, Snapshot.KIND + id);
       if (found.isPresent()) {
-        SealId key = found.get().prepared().orElseThrow().sealId();
+        DataKeyId key = found.get().prepared().orElseThrow().sealId();
 
         Snapshot other = owners.putIfAbsent(key, found.get());
         require(other == null, "R22: a shared data key " + other, found.get());

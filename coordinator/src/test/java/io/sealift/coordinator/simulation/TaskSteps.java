@@ -2,12 +2,12 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AttemptId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CommittedSnapshot;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentFileName;
@@ -78,16 +78,16 @@ final class TaskSteps {
 
   private PreparedSnapshot dataKey(TaskMessage.PrepareTarget task, SnapshotPlan plan)
       throws SimulatedFailure {
-    SealId sealId = new SealId(SealId.PREFIX + cluster.ids.next());
+    DataKeyId sealId = new DataKeyId(DataKeyId.PREFIX + cluster.ids.next());
     if (plan.source().isPresent()) {
-      SealId unused = grant(plan.source().get());
+      DataKeyId unused = grant(plan.source().get());
     }
     return new PreparedSnapshot(
         plan.snapshotId(), sealId, agent.region.keys.wrap(task.key(), sealId));
   }
 
   /** The source's data key, from an agent of the source's region. */
-  private SealId grant(SourceSnapshot source) throws SimulatedFailure {
+  private DataKeyId grant(SourceSnapshot source) throws SimulatedFailure {
     SimulatedRegion region = cluster.region(source.region());
     region.requireAgent();
     return region.keys.unwrap(cluster.prepared(source.snapshotId()).wrappedKey());
@@ -167,7 +167,7 @@ final class TaskSteps {
     if (!grant(source).equals(content.dataKey())) {
       throw new SimulatedFailure(FailureCode.SOURCE_CORRUPT);
     }
-    SealId own = agent.region.keys.unwrap(task.prepared().wrappedKey());
+    DataKeyId own = agent.region.keys.unwrap(task.prepared().wrappedKey());
     return new Pulled(
         new SimulatedStore.Content(own, plain, attempt, false, now), transferredBytes);
   }
@@ -232,7 +232,7 @@ final class TaskSteps {
       KeyId key = commit.prepared().wrappedKey().keyId();
       directory.found =
           Optional.of(
-              new FoundSnapshot(
+              new DiscoveredSnapshot(
                   commit.plan().geometry(),
                   commit.plan().digest(),
                   commit.prepared(),
@@ -258,7 +258,7 @@ final class TaskSteps {
   void upload(TaskHeader head, Snapshot disk, int segment, String plain) throws SimulatedFailure {
     PreparedSnapshot prepared = disk.prepared().orElseThrow();
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + cluster.ids.next());
-    SealId key = agent.region.keys.unwrap(prepared.wrappedKey());
+    DataKeyId key = agent.region.keys.unwrap(prepared.wrappedKey());
     long now = cluster.scheduler.millis();
     SimulatedStore.Content uploaded = new SimulatedStore.Content(key, plain, attempt, true, now);
     Optional<String> equal = equal(disk.base(), segment, uploaded);

@@ -2,7 +2,7 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -20,7 +20,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,7 +105,7 @@ final class VersionModel {
   }
 
   private static boolean deletes(Command command) {
-    return command instanceof NameCommand.DeleteVersions
+    return command instanceof ImageVersionCommand.DeleteVersions
         || command instanceof CatalogCommand.DeleteImage;
   }
 
@@ -119,7 +119,7 @@ final class VersionModel {
         after);
     note(Seen.SKIP, after.numbers().stream().anyMatch(n -> after.status(n) == Status.SKIPPED));
     boolean isForced =
-        command.orElse(null) instanceof NameCommand.ChangeVersion change && change.force();
+        command.orElse(null) instanceof ImageVersionCommand.ChangeVersion change && change.force();
     if (latest == before.latest() || latest == 0 || after.rule().isEmpty() || isForced) {
       return;
     }
@@ -138,7 +138,7 @@ final class VersionModel {
           before,
           after);
     }
-    boolean isByHand = command.orElse(null) instanceof NameCommand.ChangeVersion;
+    boolean isByHand = command.orElse(null) instanceof ImageVersionCommand.ChangeVersion;
     if (latest > before.latest()) {
       require(
           !UnconfirmedImageName.isHeld(state, after.id()),
@@ -312,7 +312,7 @@ final class VersionModel {
     return stored;
   }
 
-  private static Optional<VersionId> version(FoundSnapshot found) {
+  private static Optional<VersionId> version(DiscoveredSnapshot found) {
     try {
       return CatalogEntry.parse(found.catalog()).image().map(CatalogEntry.ImageDetails::version);
     } catch (MessageFormatException e) {

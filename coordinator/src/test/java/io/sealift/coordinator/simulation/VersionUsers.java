@@ -4,9 +4,9 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.Replicate;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.Replicate;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -70,7 +70,7 @@ final class VersionUsers {
           cluster.command(
               id.account(),
               scheduler.chance(40)
-                  ? new NameCommand.StopReplication(id.name())
+                  ? new ImageVersionCommand.StopReplication(id.name())
                   : delete(id.name(), scheduler.chance(20)));
       case 3, 4, 5 -> change(named, VersionAction.RELEASE);
       case 6, 7 -> change(named, VersionAction.ROLLBACK);
@@ -185,12 +185,12 @@ final class VersionUsers {
         action == VersionAction.ROLLBACK && scheduler.chance(70) ? named.id().name() : some(named);
     cluster.command(
         named.id().account(),
-        new NameCommand.ChangeVersion(
+        new ImageVersionCommand.ChangeVersion(
             image, action, action == VersionAction.WITHDRAW && scheduler.chance(25)));
   }
 
   private Command delete(String image, boolean allVersions) {
-    return new NameCommand.DeleteVersions(
+    return new ImageVersionCommand.DeleteVersions(
         image,
         maybe(40, scheduler.pick(cluster.size.regions()).value()),
         allVersions,

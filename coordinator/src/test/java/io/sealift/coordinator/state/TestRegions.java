@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RegionChange;
@@ -21,8 +21,8 @@ public final class TestRegions {
     return state;
   }
 
-  public static ClusterView view(RegionId... regions) {
-    ClusterView view = new ClusterView();
+  public static ClusterStateReplica view(RegionId... regions) {
+    ClusterStateReplica view = new ClusterStateReplica();
     state(regions).entities().forEach(view::apply);
     return view;
   }

@@ -52,7 +52,8 @@ public final class AttemptContext implements StopSignal {
 
   /**
    * Creates the context of one attempt at the task {@code head}.
- * @param trace the attempt's tracing span
+   *
+   * @param trace the attempt's tracing span
    */
   public AttemptContext(
       Dependencies dependencies,
@@ -86,7 +87,8 @@ public final class AttemptContext implements StopSignal {
   }
 
   /**
-   * Checks that the coordinator key which signed the ticket is still trusted, and returns the ticket.
+   * Checks that the coordinator key which signed the ticket is still trusted, and returns the
+   * ticket.
    *
    * @throws FailureException with {@code NO_TICKET} if the ticket's signer is no longer known
    */
@@ -112,7 +114,10 @@ public final class AttemptContext implements StopSignal {
     markAlive();
   }
 
-  /** Signals to the hang detection that the attempt is still working. Unlike {@link #check}, it never throws, so it suits work that must not be interrupted. */
+  /**
+   * Signals to the hang detection that the attempt is still working. Unlike {@link #check}, it
+   * never throws, so it suits work that must not be interrupted.
+   */
   public void markAlive() {
     isAlive = true;
   }
@@ -161,7 +166,10 @@ public final class AttemptContext implements StopSignal {
     return new RunningAttempt(head, attempt, bytesDone);
   }
 
-  /** Returns whether the attempt has called {@link #markAlive} since the last call of this method, and resets that flag. */
+  /**
+   * Returns whether the attempt has called {@link #markAlive} since the last call of this method,
+   * and resets that flag.
+   */
   boolean wasAlive() {
     boolean was = isAlive;
     if (was) {
@@ -193,7 +201,9 @@ public final class AttemptContext implements StopSignal {
   }
 
   /**
-   * Returns the failure code to report if this attempt hangs: {@code STORE_UNAVAILABLE} during an upload to the store, or else {@code STALLED}, which makes the next attempt copy without the older version.
+   * Returns the failure code to report if this attempt hangs: {@code STORE_UNAVAILABLE} during an
+   * upload to the store, or else {@code STALLED}, which makes the next attempt copy without the
+   * older version.
    */
   FailureCode hangCode() {
     return isUploading ? FailureCode.STORE_UNAVAILABLE : FailureCode.STALLED;

@@ -44,7 +44,10 @@ public final class AttemptMetrics {
     return meters.timer(MetricNames.ATTEMPT_DURATION, "kind", kind, "outcome", outcome);
   }
 
-  /** Returns the byte counter for one kind of processing (the metric's {@code path} tag), for example {@code copied} or {@code uploaded}. */
+  /**
+   * Returns the byte counter for one kind of processing (the metric's {@code path} tag), for
+   * example {@code copied} or {@code uploaded}.
+   */
   public Counter bytes(String path) {
     return meters.counter(MetricNames.BYTES, "path", path);
   }
@@ -62,7 +65,10 @@ public final class AttemptMetrics {
     written("sealed", receipt, geometry);
   }
 
-  /** Adds a finished segment's data bytes to the byte counter tagged {@code path}, and its all-zero blocks to the counter tagged {@code zero}. */
+  /**
+   * Adds a finished segment's data bytes to the byte counter tagged {@code path}, and its all-zero
+   * blocks to the counter tagged {@code zero}.
+   */
   public void written(String path, SegmentReceipt receipt, SnapshotGeometry geometry) {
     bytes(path).increment((double) receipt.plainBytes());
     bytes("zero")

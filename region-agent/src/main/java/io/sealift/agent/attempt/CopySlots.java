@@ -14,8 +14,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A fair semaphore that limits how many attempts run at once. A fixed number of rate-limited attempts may run without using a slot. Hung attempts that were given up use none either. A job's limit may change while its attempts hold
- * slots. Slots are granted in the order of the requests. Safe for use by many threads.
+ * A fair semaphore that limits how many attempts run at once. A fixed number of rate-limited
+ * attempts may run without using a slot. Hung attempts that were given up use none either. A job's
+ * limit may change while its attempts hold slots. Slots are granted in the order of the requests.
+ * Safe for use by many threads.
  */
 public final class CopySlots {
   private final int count;
@@ -41,7 +43,10 @@ public final class CopySlots {
     this.isLimited = isLimited;
   }
 
-  /** Returns the number of free slots. It can be negative after a job's rate limit was removed, because that job's running attempts then start to use slots. */
+  /**
+   * Returns the number of free slots. It can be negative after a job's rate limit was removed,
+   * because that job's running attempts then start to use slots.
+   */
   public synchronized int free() {
     long beside = working().filter(isLimited).limit(mostBeside).count();
     return count + (int) beside - held();

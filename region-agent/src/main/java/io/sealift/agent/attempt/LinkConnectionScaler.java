@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
  * parameter. Safe for use by many threads.
  */
 public final class LinkConnectionScaler {
-  /** The maximum number of connections to one source region. Only the first connection of each attempt may exceed it. */
+  /**
+   * The maximum number of connections to one source region. Only the first connection of each
+   * attempt may exceed it.
+   */
   public static final int MAX = 32;
 
   /**
@@ -49,14 +52,17 @@ public final class LinkConnectionScaler {
   /**
    * Creates the scaler for one link, with no connections open.
    *
-   * @param further one permit for each connection beyond an attempt's first one. All links
-   *     of an agent share them, because each connection needs memory
+   * @param further one permit for each connection beyond an attempt's first one. All links of an
+   *     agent share them, because each connection needs memory
    */
   public LinkConnectionScaler(Semaphore further) {
     this.further = further;
   }
 
-  /** Whether the link's round-trip time is so long that an attempt may need several connections. True until the first measurement. */
+  /**
+   * Whether the link's round-trip time is so long that an attempt may need several connections.
+   * True until the first measurement.
+   */
   public synchronized boolean hasHighLatency() {
     return roundTripNanos >= LONG_NANOS;
   }
@@ -88,7 +94,9 @@ public final class LinkConnectionScaler {
   }
 
   /**
-   * Reserves an extra connection for the attempt if the link needs one, and returns whether it did. Only a job's oldest attempt gets extra connections, so that the job's attempts end at different times and the link is never idle.
+   * Reserves an extra connection for the attempt if the link needs one, and returns whether it did.
+   * Only a job's oldest attempt gets extra connections, so that the job's attempts end at different
+   * times and the link is never idle.
    */
   public synchronized boolean add(AttemptId attempt) {
     CopyJobId job = eager.get(attempt);
@@ -112,7 +120,8 @@ public final class LinkConnectionScaler {
   }
 
   /**
-   * Records that {@code count} bytes arrived at the time {@code nanos}, and updates the number of connections that the link needs.
+   * Records that {@code count} bytes arrived at the time {@code nanos}, and updates the number of
+   * connections that the link needs.
    *
    * @param tripNanos the round trip of their connection
    */

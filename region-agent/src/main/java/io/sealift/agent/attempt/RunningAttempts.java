@@ -137,7 +137,8 @@ public final class RunningAttempts {
   }
 
   /**
-   * Refuses a new attempt if earlier attempts at its task still hang, because it would probably block one more thread.
+   * Refuses a new attempt if earlier attempts at its task still hang, because it would probably
+   * block one more thread.
    *
    * @throws FailureException with {@code STALLED} if two attempts at the task still hang
    */

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long each stage of one attempt takes. Like a stopwatch, each call of {@link #lap} adds the time since the previous call, from any thread, to the given stage. Safe for use by many threads.
+ * Measures how long each stage of one attempt takes. Like a stopwatch, each call of {@link #lap}
+ * adds the time since the previous call, from any thread, to the given stage. Safe for use by many
+ * threads.
  */
 public final class StageTimer {
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);

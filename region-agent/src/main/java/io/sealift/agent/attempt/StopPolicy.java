@@ -4,7 +4,10 @@ package io.sealift.agent.attempt;
 public enum StopPolicy {
   /** A cancel or a pause ends the attempt, because it moves the target's data. */
   CANCEL_OR_PAUSE,
-  /** Cancelling the target ends the attempt, but pausing does not. For attempts that have no data left to transfer. */
+  /**
+   * Cancelling the target ends the attempt, but pausing does not. For attempts that have no data
+   * left to transfer.
+   */
   CANCEL,
   /**
    * Neither a cancel nor a pause ends the attempt, for example because it cleans up after a

@@ -64,18 +64,25 @@ public final class TargetDirectives {
   }
 
   /**
-   * Records that the directive with this Kafka record key can only be read by a newer release. The affected copies then stop, because the directive may be a cancel or a rate limit.
+   * Records that the directive with this Kafka record key can only be read by a newer release. The
+   * affected copies then stop, because the directive may be a cancel or a rate limit.
    */
   public void hold(String key, NewerReleaseException why) {
     unusable.put(key, String.valueOf(why.getMessage()));
   }
 
-  /** Unblocks the copies that an unreadable directive with this Kafka record key has stopped. Called when the directive is removed. */
+  /**
+   * Unblocks the copies that an unreadable directive with this Kafka record key has stopped. Called
+   * when the directive is removed.
+   */
   public void release(String key) {
     unusable.remove(key);
   }
 
-  /** Returns a status message that explains why the agent has not learned yet which store belongs to its region. */
+  /**
+   * Returns a status message that explains why the agent has not learned yet which store belongs to
+   * its region.
+   */
   public String whyNoStore() {
     @Nullable String needs = unusable.get(DirectiveMessage.StoreAccepted.KIND + region);
     return needs == null
@@ -96,7 +103,10 @@ public final class TargetDirectives {
     }
   }
 
-  /** Returns the bandwidth limiter for fetching from a source region. Copies within this region are unlimited. */
+  /**
+   * Returns the bandwidth limiter for fetching from a source region. Copies within this region are
+   * unlimited.
+   */
   public RegionRateLimiter limitFrom(RegionId source) {
     return source.equals(region) ? new RegionRateLimiter() : regionLimit;
   }
@@ -116,8 +126,8 @@ public final class TargetDirectives {
   }
 
   /**
-   * Drops the job's rate limiter if its target has no limit; call it after each attempt. A limited target keeps its rate limiter,
-   * because the limit also holds between attempts.
+   * Drops the job's rate limiter if its target has no limit; call it after each attempt. A limited
+   * target keeps its rate limiter, because the limit also holds between attempts.
    */
   public void attemptEnded(CopyJobId job) {
     rateLimiters.computeIfPresent(

@@ -27,12 +27,14 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
   static final int CONNECTION_BYTES = 4 * BLOCK_BYTES;
 
   /**
-   * The heap that one upload or download needs: as much as an attempt with two connections. Received bytes are queued off-heap, so they do not count.
+   * The heap that one upload or download needs: as much as an attempt with two connections.
+   * Received bytes are queued off-heap, so they do not count.
    */
   static final int USER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
 
   /**
-   * How many attempts may run in addition to the slots: the rate-limited attempts, and one attempt that is prefetched or uses a high-latency link.
+   * How many attempts may run in addition to the slots: the rate-limited attempts, and one attempt
+   * that is prefetched or uses a high-latency link.
    */
   private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
 
@@ -74,15 +76,16 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
   }
 
   /**
-   * Returns how many random-access reads from image servers may run at once. They have a separate limit, so that a VM
-   * does not wait for a slow export.
+   * Returns how many random-access reads from image servers may run at once. They have a separate
+   * limit, so that a VM does not wait for a slow export.
    */
   public int reads() {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, heapBytes / 16 / ATTEMPT_BYTES));
   }
 
   /**
-   * Returns the configured number of slots, or fewer if the heap is too small for them. The formula allows for the serial garbage collector, which reports about 3 % less heap than {@code -Xmx}.
+   * Returns the configured number of slots, or fewer if the heap is too small for them. The formula
+   * allows for the serial garbage collector, which reports about 3 % less heap than {@code -Xmx}.
    */
   public int slots() {
     long attempts = copies() * 15 / 16 / (ATTEMPT_BYTES + CONNECTION_BYTES);

@@ -11,7 +11,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Receives backups of the head office piece by piece, and stores them at this site. Confined to one thread. */
+/**
+ * Receives backups of the head office piece by piece, and stores them at this site. Confined to one
+ * thread.
+ */
 final class HeadOfficeBackupReceiver {
   private final BackupDirectory directory;
   private final InstantSource clock;
@@ -52,7 +55,8 @@ final class HeadOfficeBackupReceiver {
   }
 
   /**
-   * Writes the received backup to disk once it is complete. If the write fails, the backup stays in memory for the next call, so it need not be sent again.
+   * Writes the received backup to disk once it is complete. If the write fails, the backup stays in
+   * memory for the next call, so it need not be sent again.
    *
    * @param look whether to read the directory even if nothing has arrived
    */

@@ -1,5 +1,6 @@
 /**
- * Sends the key ring's backups to the head office, and stores the head office's backups at this site. A coordinator triggers both transfers.
+ * Sends the key ring's backups to the head office, and stores the head office's backups at this
+ * site. A coordinator triggers both transfers.
  */
 @NullMarked
 package io.sealift.agent.backup;

@@ -1,4 +1,7 @@
-/** The self-signed TLS certificates with which agents authenticate each other on the control port. Peers pin them by SHA-256. They are never written to disk. */
+/**
+ * The self-signed TLS certificates with which agents authenticate each other on the control port.
+ * Peers pin them by SHA-256. They are never written to disk.
+ */
 @NullMarked
 package io.sealift.agent.certificate;
 

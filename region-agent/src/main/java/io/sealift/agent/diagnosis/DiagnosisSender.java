@@ -1,12 +1,12 @@
 package io.sealift.agent.diagnosis;
 
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
-import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.OfflinePeriod;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides when an agent runs its health checks and sends the results to the head office. Network checks and reports cost traffic, so they run only on request or after a change, and token buckets limit them. One thread calls {@link #step}; any thread may
- * call the rest.
+ * Decides when an agent runs its health checks and sends the results to the head office. Network
+ * checks and reports cost traffic, so they run only on request or after a change, and token buckets
+ * limit them. One thread calls {@link #step}; any thread may call the rest.
  */
 public final class DiagnosisSender {
   private static final Duration LOOK = Duration.ofMinutes(1);
@@ -42,7 +43,7 @@ public final class DiagnosisSender {
     boolean deliver(SiteDiagnosed report) throws InterruptedException;
   }
 
-  private final AgentName name;
+  private final QualifiedAgentId name;
   private final DiagnosedAgent agent;
   private final DiagnosticStateStore notebook;
   private final SiteTokenBucket asked = SiteTokenBucket.ofLogs();
@@ -58,7 +59,8 @@ public final class DiagnosisSender {
    * Creates a sender that reports in its first {@link #step}, so that the head office has a result
    * before anybody asks.
    */
-  public DiagnosisSender(AgentName name, DiagnosedAgent agent, DiagnosticStateStore notebook) {
+  public DiagnosisSender(
+      QualifiedAgentId name, DiagnosedAgent agent, DiagnosticStateStore notebook) {
     this.name = name;
     this.agent = agent;
     this.notebook = notebook;
@@ -76,7 +78,10 @@ public final class DiagnosisSender {
     }
   }
 
-  /** Runs the checks and reports that are due. {@code steady} is the current time of a monotonic clock. */
+  /**
+   * Runs the checks and reports that are due. {@code steady} is the current time of a monotonic
+   * clock.
+   */
   public void step(Instant steady) throws InterruptedException {
     boolean isCutOff = agent.isCutOff();
     long request = wanted;
@@ -97,7 +102,8 @@ public final class DiagnosisSender {
         notebook.change(
             notes ->
                 notes.away(
-                    new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause)));
+                    new OfflinePeriod(
+                        OfflinePeriod.Cause.LINK_DOWN, since, notebook.now(), cause)));
       }
     }
     if (!isCutOff) {
@@ -155,7 +161,10 @@ public final class DiagnosisSender {
         DiagnosticState.tail(notes.log(), logCharacters));
   }
 
-  /** Reports a fatal error to the head office before the agent exits, because the head office cannot request a diagnosis afterwards. */
+  /**
+   * Reports a fatal error to the head office before the agent exits, because the head office cannot
+   * request a diagnosis afterwards.
+   */
   public void failed(String reason) throws InterruptedException {
     Optional<UntrustedText> failure = Optional.of(notebook.redaction().quote(reason));
     notebook.change(notes -> notes.withFailure(failure));

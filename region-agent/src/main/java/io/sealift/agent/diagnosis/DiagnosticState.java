@@ -2,8 +2,8 @@ package io.sealift.agent.diagnosis;
 
 import io.sealift.operations.doctor.NetworkChecks;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.message.AwayPeriod;
-import io.sealift.protocol.message.AwayPeriod.Cause;
+import io.sealift.protocol.message.OfflinePeriod;
+import io.sealift.protocol.message.OfflinePeriod.Cause;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.StateFile;
@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The diagnostic state that an agent saves for its next start and for {@code sealift doctor}. The file has no
- * secret, and may be deleted.
+ * The diagnostic state that an agent saves for its next start and for {@code sealift doctor}. The
+ * file has no secret, and may be deleted.
  *
  * @param aliveAt updated each minute, so it gives the approximate time of a crash
  * @param failure why the agent could not continue
- * @param reportedFailure the last failure sent to the head office, so that a restart loop reports it only once
+ * @param reportedFailure the last failure sent to the head office, so that a restart loop reports
+ *     it only once
  * @param answered the id of the last diagnosis request that was answered
  * @param sources the agents that this site must reach
  */
@@ -35,7 +36,7 @@ public record DiagnosticState(
     Optional<UntrustedText> reportedFailure,
     long answered,
     List<NetworkChecks.AgentAddress> sources,
-    List<AwayPeriod> absences,
+    List<OfflinePeriod> absences,
     List<UntrustedText> log)
     implements DiagnosticStateBuilder.With {
 
@@ -69,7 +70,7 @@ public record DiagnosticState(
         .withSources(sources)
         .withAbsences(absences)
         .withLog(log)
-        .away(new AwayPeriod(isWritable ? cause() : Cause.UNKNOWN, aliveAt, now, failure));
+        .away(new OfflinePeriod(isWritable ? cause() : Cause.UNKNOWN, aliveAt, now, failure));
   }
 
   private Cause cause() {
@@ -82,10 +83,13 @@ public record DiagnosticState(
     return hasEnded ? Cause.SHUT_DOWN : Cause.POWER_LOST;
   }
 
-  /** Returns this state with a period of downtime added, or merged into the last period if it continues that one. Consecutive failed starts form one period. */
-  DiagnosticState away(AwayPeriod period) {
-    Deque<AwayPeriod> all = new ArrayDeque<>(absences);
-    AwayPeriod last = all.peekLast();
+  /**
+   * Returns this state with a period of downtime added, or merged into the last period if it
+   * continues that one. Consecutive failed starts form one period.
+   */
+  DiagnosticState away(OfflinePeriod period) {
+    Deque<OfflinePeriod> all = new ArrayDeque<>(absences);
+    OfflinePeriod last = all.peekLast();
     boolean continues =
         last != null
             && last.cause() == period.cause()
@@ -93,7 +97,7 @@ public record DiagnosticState(
                 || (last.cause() == Cause.FAILED
                     && last.until().plusSeconds(60).isAfter(period.from())));
     Instant from = continues ? all.removeLast().from() : period.from();
-    all.add(new AwayPeriod(period.cause(), from, period.until(), period.detail()));
+    all.add(new OfflinePeriod(period.cause(), from, period.until(), period.detail()));
     return withAbsences(
         all.stream()
             .skip(Math.max(0, all.size() - AgentMessage.SiteDiagnosed.MAX_ABSENCES))

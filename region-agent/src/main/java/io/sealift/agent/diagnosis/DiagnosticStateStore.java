@@ -1,6 +1,6 @@
 package io.sealift.agent.diagnosis;
 
-import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -27,7 +27,7 @@ public final class DiagnosticStateStore {
   private static final Duration ALIVE = Duration.ofMinutes(1);
 
   private final Optional<Path> file;
-  private final RecentLog log;
+  private final RecentLogBuffer log;
   private final Supplier<SecretRedactor> secrets;
   private final InstantSource clock;
   private final List<UntrustedText> earlierLog;
@@ -37,7 +37,10 @@ public final class DiagnosticStateStore {
 
   /** Loads the state that the previous process saved, and writes nothing yet. */
   public DiagnosticStateStore(
-      Optional<Path> file, RecentLog log, Supplier<SecretRedactor> secrets, InstantSource clock) {
+      Optional<Path> file,
+      RecentLogBuffer log,
+      Supplier<SecretRedactor> secrets,
+      InstantSource clock) {
     this.file = file;
     this.log = log;
     this.secrets = secrets;

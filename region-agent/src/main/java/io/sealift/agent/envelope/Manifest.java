@@ -2,15 +2,15 @@ package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.SortedLists;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ public record Manifest(
     }
   }
 
-  public SealId sealId() {
+  public DataKeyId sealId() {
     return context.sealId();
   }
 
@@ -65,13 +65,16 @@ public record Manifest(
     return segments.stream().mapToLong(SegmentReceipt::plainBytes).sum();
   }
 
-  /** Decrypts the manifest's copy of the snapshot's catalogue entry, which names its owner and image. Empty if it belongs to another key or snapshot. */
-  public Optional<CatalogText> openCatalog(DataKey dataKey) {
+  /**
+   * Decrypts the manifest's copy of the snapshot's catalogue entry, which names its owner and
+   * image. Empty if it belongs to another key or snapshot.
+   */
+  public Optional<SerializedCatalogEntry> openCatalog(DataKey dataKey) {
     return catalog
         .open(dataKey, SealedField.CATALOG + snapshotId)
         .map(plain -> new String(plain, StandardCharsets.UTF_8))
-        .filter(text -> text.length() <= CatalogText.MAX_CHARACTERS)
-        .map(CatalogText::new);
+        .filter(text -> text.length() <= SerializedCatalogEntry.MAX_CHARACTERS)
+        .map(SerializedCatalogEntry::new);
   }
 
   /**
@@ -97,7 +100,10 @@ public record Manifest(
     }
   }
 
-  /** Returns the summary of the snapshot that the journal stores. {@code file} is this manifest as it was written to the store. */
+  /**
+   * Returns the summary of the snapshot that the journal stores. {@code file} is this manifest as
+   * it was written to the store.
+   */
   public CommittedSnapshot committedAs(byte[] file) {
     return CommittedSnapshot.of(
         snapshotId, geometry(), segments, Hashes.sha256Hex(file), file.length);

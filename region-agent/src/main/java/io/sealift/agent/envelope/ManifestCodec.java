@@ -1,14 +1,14 @@
 package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.Hex;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.JsonErrorMessages;
-import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.WrappedKey;
@@ -101,7 +101,7 @@ public final class ManifestCodec {
     UnverifiedManifest.StableFields head =
         StrictJson.lenient(UnverifiedManifest.StableFields.class).readValue(body);
     try {
-      PeerJson.requireRelease(bytes);
+      ForwardCompatibleJson.requireRelease(bytes);
       if (version > VERSION) {
         throw new NewerReleaseException(Optional.empty());
       }
@@ -120,7 +120,7 @@ public final class ManifestCodec {
 
   static boolean hasUnknownFields(byte[] body) {
     try {
-      PeerJson.readWhole(body, Body.class);
+      ForwardCompatibleJson.readWhole(body, Body.class);
       return false;
     } catch (IOException e) {
       return true;
@@ -155,7 +155,7 @@ public final class ManifestCodec {
       int version,
       RegionId region,
       SnapshotId snapshotId,
-      SealId sealId,
+      DataKeyId sealId,
       SnapshotGeometry geometry,
       WrappedKey wrappedKey,
       List<SegmentReceipt> segments,

@@ -6,8 +6,10 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The head of a partial segment file, which an interrupted attempt has left behind. The block table is only written when a file is complete. Until then, each table entry holds a recovery record (<em>note</em>), which is sealed right after its block was written. So the blocks can be read after any interruption. They are then sealed again under a new
- * salt, so no nonce is used twice.
+ * The head of a partial segment file, which an interrupted attempt has left behind. The block table
+ * is only written when a file is complete. Until then, each table entry holds a recovery record
+ * (<em>note</em>), which is sealed right after its block was written. So the blocks can be read
+ * after any interruption. They are then sealed again under a new salt, so no nonce is used twice.
  *
  * <pre>
  * note = AES-GCM(u32 length of the frame ‖ tag of the frame ‖ u64 bytes received so far) ‖ tag
@@ -20,21 +22,26 @@ public final class PartialSegmentHead implements AutoCloseable {
 
   private final SegmentKey key;
 
-  /** The recovered block table: the frame length and GCM tag of each block. The block hashes may be missing. */
+  /**
+   * The recovered block table: the frame length and GCM tag of each block. The block hashes may be
+   * missing.
+   */
   private final byte[] table;
 
   private long receivedBytes;
 
   /**
    * Recovers the block table of a segment file that an interrupted attempt has left.
- * @param head the first {@link SegmentSealer#headLength} bytes of the file
+   *
+   * @param head the first {@link SegmentSealer#headLength} bytes of the file
    */
   public PartialSegmentHead(DataKey dataKey, SealContext context, int segment, byte[] head) {
     byte[] salt =
         Arrays.copyOfRange(head, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
     this.key = new SegmentKey(dataKey, context, segment, salt, AeadEngine.best());
     int blocks = context.geometry().blocksIn(segment);
-    // Try the complete block table first: the interrupted attempt may have finished its file, and only failed to store or report it.
+    // Try the complete block table first: the interrupted attempt may have finished its file, and
+    // only failed to store or report it.
     Optional<byte[]> finished = key.openTable(head);
     this.table = finished.orElseGet(() -> new byte[blocks * SegmentFormat.ENTRY_LENGTH]);
     for (int block = 0; block < blocks && finished.isEmpty(); block++) {
@@ -42,7 +49,10 @@ public final class PartialSegmentHead implements AutoCloseable {
     }
   }
 
-  /** Returns the file offset of a block's recovery record, which holds the length and GCM tag of its frame. */
+  /**
+   * Returns the file offset of a block's recovery record, which holds the length and GCM tag of its
+   * frame.
+   */
   public static int notePosition(int block) {
     return SegmentFormat.TABLE_OFFSET + block * SegmentFormat.ENTRY_LENGTH;
   }

@@ -40,7 +40,10 @@ public final class PatchKey implements AutoCloseable {
       return new PatchKey(this, segment, Salts.generate());
     }
 
-    /** Returns the key of an existing patch file. {@code head} is the start of that file, which contains its salt. */
+    /**
+     * Returns the key of an existing patch file. {@code head} is the start of that file, which
+     * contains its salt.
+     */
     public PatchKey of(int segment, byte[] head) {
       return new PatchKey(this, segment, Arrays.copyOf(head, SegmentFormat.SALT_LENGTH));
     }

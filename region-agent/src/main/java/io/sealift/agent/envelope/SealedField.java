@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.CatalogText;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public record SealedField(@JsonValue String base64) {
 
   /** Encrypts a snapshot's entry in the catalogue. {@code salt} must be 32 new random bytes. */
   public static SealedField of(
-      CatalogText text, DataKey dataKey, SnapshotId snapshot, byte[] salt) {
+      SerializedCatalogEntry text, DataKey dataKey, SnapshotId snapshot, byte[] salt) {
     return seal(dataKey, CATALOG + snapshot, salt, text.value().getBytes(StandardCharsets.UTF_8));
   }
 

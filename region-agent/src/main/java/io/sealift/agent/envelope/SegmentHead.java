@@ -84,7 +84,10 @@ public final class SegmentHead {
     return offsets[0] + SegmentFormat.paddedLength(hashes.blocks(), paddingOffset() - offsets[0]);
   }
 
-  /** Returns the {@link SegmentReceipt} (sizes and digest) that describes this segment file, as written by the given attempt. */
+  /**
+   * Returns the {@link SegmentReceipt} (sizes and digest) that describes this segment file, as
+   * written by the given attempt.
+   */
   public SegmentReceipt receipt(AttemptId attempt) {
     BlockSet blocks = hashes.blocks();
     return new SegmentReceipt(
@@ -92,8 +95,9 @@ public final class SegmentHead {
   }
 
   /**
-   * Whether the sizes and digest in the {@link SegmentReceipt} are those of this segment file. Without this check, the file of an older
-   * attempt, which is authentic, could replace the current one.
+   * Whether the sizes and digest in the {@link SegmentReceipt} are those of this segment file.
+   * Without this check, the file of an older attempt, which is authentic, could replace the current
+   * one.
    */
   public boolean matches(SegmentReceipt receipt) {
     return receipt.equals(receipt(receipt.attempt()));

@@ -72,7 +72,10 @@ final class SegmentKey implements AutoCloseable {
     return cipher;
   }
 
-  /** Returns the cipher, initialized for this block's {@linkplain PartialSegmentHead recovery record}, which keeps the block readable in an unfinished file. */
+  /**
+   * Returns the cipher, initialized for this block's {@linkplain PartialSegmentHead recovery
+   * record}, which keeps the block readable in an unfinished file.
+   */
   AeadCipher forNote(int block) {
     noncePlace.putInt(0, NOTE_MESSAGE).putLong(Integer.BYTES, firstBlock + block);
     cipher.begin(nonce, new byte[0]);
@@ -91,14 +94,20 @@ final class SegmentKey implements AutoCloseable {
     return padding;
   }
 
-  /** Encrypts the block table into {@code head}, the start of the segment file, which must already contain the header, salt and key commitment. */
+  /**
+   * Encrypts the block table into {@code head}, the start of the segment file, which must already
+   * contain the header, salt and key commitment.
+   */
   void sealTable(byte[] table, byte[] head) {
     beginTable(head);
     cipher.seal(table, 0, table.length, head, SegmentFormat.TABLE_OFFSET);
     cipher.copyTag(head, head.length - SegmentFormat.TAG_LENGTH);
   }
 
-  /** Decrypts the block table in {@code head}, the start of a segment file. Empty if any byte of the head was altered. */
+  /**
+   * Decrypts the block table in {@code head}, the start of a segment file. Empty if any byte of the
+   * head was altered.
+   */
   Optional<byte[]> openTable(byte[] head) {
     int end = head.length - SegmentFormat.TAG_LENGTH;
     byte[] table = new byte[end - SegmentFormat.TABLE_OFFSET];

@@ -87,7 +87,8 @@ public final class SegmentSealer implements AutoCloseable {
           "block %d of segment %d cannot have %d bytes".formatted(block, blocks.segment(), length));
     }
     Objects.checkFromIndexSize(0, length, Math.min(frame.length, ciphertext.length));
-    // Mark the block as sealed before the cipher runs: even if sealing fails, this nonce must not be used again.
+    // Mark the block as sealed before the cipher runs: even if sealing fails, this nonce must not
+    // be used again.
     unsealed.clear(block);
     AeadCipher cipher = key.forBlock(block, length);
     cipher.seal(frame, 0, length, ciphertext, 0);
@@ -99,12 +100,18 @@ public final class SegmentSealer implements AutoCloseable {
     frameBytes += length;
   }
 
-  /** Returns the file's first bytes: header, salt and key commitment. {@link PartialSegmentHead} needs them to recover an unfinished file. */
+  /**
+   * Returns the file's first bytes: header, salt and key commitment. {@link PartialSegmentHead}
+   * needs them to recover an unfinished file.
+   */
   public byte[] start() {
     return Arrays.copyOf(head, SegmentFormat.TABLE_OFFSET);
   }
 
-  /** Returns the {@linkplain PartialSegmentHead recovery record} that keeps a sealed block readable if the file is never finished. May be called only once per block. */
+  /**
+   * Returns the {@linkplain PartialSegmentHead recovery record} that keeps a sealed block readable
+   * if the file is never finished. May be called only once per block.
+   */
   public byte[] note(int block, long receivedBytes) {
     if (noted.get(block)) {
       throw new IllegalStateException("block %d has a note".formatted(block));
@@ -120,7 +127,10 @@ public final class SegmentSealer implements AutoCloseable {
     return sealed;
   }
 
-  /** Seals the block table, and returns the bytes to write before and after the frames. Call it once, after all blocks are sealed. */
+  /**
+   * Seals the block table, and returns the bytes to write before and after the frames. Call it
+   * once, after all blocks are sealed.
+   */
   public HeadAndPadding finish(AttemptId attempt) {
     if (finished || !unsealed.isEmpty()) {
       throw new IllegalStateException(

@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
+import io.sealift.model.DataKeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.WrappedKey;
@@ -29,7 +29,7 @@ public final class UnverifiedManifest {
   public record StableFields(
       RegionId region,
       SnapshotId snapshotId,
-      SealId sealId,
+      DataKeyId sealId,
       SnapshotGeometry geometry,
       WrappedKey wrappedKey) {}
 
@@ -54,7 +54,10 @@ public final class UnverifiedManifest {
     return head;
   }
 
-  /** Whether the manifest has fields that this release does not know. Such fields may refer to additional files of the snapshot. */
+  /**
+   * Whether the manifest has fields that this release does not know. Such fields may refer to
+   * additional files of the snapshot.
+   */
   public boolean hasUnknownFields() {
     return ManifestCodec.hasUnknownFields(body);
   }

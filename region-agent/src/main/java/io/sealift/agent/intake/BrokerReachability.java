@@ -32,7 +32,10 @@ final class BrokerReachability {
     return ((Number) connections.metricValue()).doubleValue() > 0;
   }
 
-  /** Whether the consumer has had no broker connection for two seconds, as sampled by the calls of this method. */
+  /**
+   * Whether the consumer has had no broker connection for two seconds, as sampled by the calls of
+   * this method.
+   */
   boolean isLost() {
     long now = System.nanoTime();
     if (isThere()) {

@@ -1,6 +1,6 @@
 package io.sealift.agent.intake;
 
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.runtime.file.Directories;
@@ -27,7 +27,7 @@ public final class CertificateRenewal implements AutoCloseable {
   /** A certificate that expires within this time is sent to the coordinators at every check. */
   private static final Duration URGENT_BEFORE_EXPIRY = Duration.ofHours(1);
 
-  private final AgentName agent;
+  private final QualifiedAgentId agent;
   private final ReloadingCertificate own;
   private final KafkaReporter reporter;
   private final InstantSource clock;
@@ -37,7 +37,10 @@ public final class CertificateRenewal implements AutoCloseable {
   private boolean wasRenewed;
 
   public CertificateRenewal(
-      AgentName agent, ReloadingCertificate own, KafkaReporter reporter, InstantSource clock) {
+      QualifiedAgentId agent,
+      ReloadingCertificate own,
+      KafkaReporter reporter,
+      InstantSource clock) {
     this.agent = agent;
     this.own = own;
     this.reporter = reporter;
@@ -80,7 +83,10 @@ public final class CertificateRenewal implements AutoCloseable {
             agent.agentId(), agent.region(), Pem.of(List.of(own.current()))));
   }
 
-  /** Stores the new certificate if the directive renews this agent's certificate. Ignores other directives. */
+  /**
+   * Stores the new certificate if the directive renews this agent's certificate. Ignores other
+   * directives.
+   */
   public void onDirective(DirectiveMessage message) {
     if (message instanceof DirectiveMessage.CertificateRenewed renewed
         && renewed.region().equals(agent.region())) {

@@ -2,12 +2,12 @@ package io.sealift.agent.intake;
 
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.model.AccessRight;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.AgeAwareHandler;
+import io.sealift.net.kafka.AgeAwareRecordHandler;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.message.DirectiveMessage.RightWithdrawn;
@@ -32,24 +32,27 @@ import org.slf4j.LoggerFactory;
  * Applies the messages of {@code sealift.directives}: trusted ticket keys, withdrawn rights,
  * directives that stop or slow down targets, and the store and keys that belong to each region.
  */
-public final class DirectiveListener extends AgeAwareHandler {
+public final class DirectiveListener extends AgeAwareRecordHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectiveListener.class);
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.lenient(DirectiveMessage.class);
   private final TicketVerifier tickets;
   private final TargetDirectives directives;
-  private final StoreAdmission admission;
+  private final StoreAcceptanceTracker admission;
   private final KeyDirectiveTracker keys;
   private final CoordinatorTime time;
   private Consumer<DirectiveMessage> observer = message -> {};
 
-  /** Detects stopped coordinators. Maps each coordinator's id to the number of ticket key announcements that each other coordinator has made since its own last announcement. */
+  /**
+   * Detects stopped coordinators. Maps each coordinator's id to the number of ticket key
+   * announcements that each other coordinator has made since its own last announcement.
+   */
   private final Map<String, Map<String, Integer>> missed = new HashMap<>();
 
   public DirectiveListener(
       TicketVerifier tickets,
       TargetDirectives directives,
-      StoreAdmission admission,
+      StoreAcceptanceTracker admission,
       KeyDirectiveTracker keys,
       CoordinatorTime time,
       InstantSource clock) {
@@ -78,7 +81,8 @@ public final class DirectiveListener extends AgeAwareHandler {
       if (value != null) {
         DirectiveMessage message = decode(key, value);
         if (!message.key().equals(key)) {
-          // Reject a directive under the wrong Kafka record key, because its tombstone would never remove it.
+          // Reject a directive under the wrong Kafka record key, because its tombstone would never
+          // remove it.
           throw new MessageFormatException("the record's key must be " + message.key());
         }
         apply(message, record);

@@ -2,7 +2,7 @@ package io.sealift.agent.intake;
 
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.RunningAttempts;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.time.Duration;
@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically sends the agent's registration and the list of its running attempts to the coordinators. {@link IdleState} decides how often.
- * Removes the registration when it is closed.
+ * Periodically sends the agent's registration and the list of its running attempts to the
+ * coordinators. {@link IdleState} decides how often. Removes the registration when it is closed.
  */
 public final class Heartbeat implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Heartbeat.class);
 
-  private final AgentName agent;
+  private final QualifiedAgentId agent;
   private final KafkaReporter reporter;
   private final RunningAttempts attempts;
   private final Supplier<AgentRegistered> registration;
@@ -29,9 +29,12 @@ public final class Heartbeat implements AutoCloseable {
   private volatile boolean started;
   private volatile boolean closed;
 
-  /** Creates a heartbeat that calls {@code registration} for every beat, so that its values are current. */
+  /**
+   * Creates a heartbeat that calls {@code registration} for every beat, so that its values are
+   * current.
+   */
   public Heartbeat(
-      AgentName agent,
+      QualifiedAgentId agent,
       KafkaReporter reporter,
       RunningAttempts attempts,
       Supplier<AgentRegistered> registration) {

@@ -36,7 +36,8 @@ public final class IdleState {
   }
 
   /**
-   * Counts one heartbeat interval, and returns whether the agent must send its registration now: always while it is busy, once when it starts to rest, and rarely after that.
+   * Counts one heartbeat interval, and returns whether the agent must send its registration now:
+   * always while it is busy, once when it starts to rest, and rarely after that.
    */
   synchronized boolean tick() {
     long rested = ++quietTicks - busyTicks;

@@ -5,7 +5,7 @@ import io.sealift.agent.attempt.Reporter;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.ClockSafeClient;
+import io.sealift.net.kafka.ClockStepSafeClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /** Writes an agent's reports and registrations to Kafka. Connects lazily. */
 public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaReporter.class);
-  // How long to wait for Kafka's acknowledgement. It exceeds the producer's delivery timeout, so that the producer's own error comes first.
+  // How long to wait for Kafka's acknowledgement. It exceeds the producer's delivery timeout, so
+  // that the producer's own error comes first.
   private static final long PUBLISH_SECONDS = 45;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -52,7 +53,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private final String reportsTopic;
   private final String agentsTopic;
 
-  private final ClockSafeClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockStepSafeClient<KafkaProducer<String, byte[]>> producer;
 
   public KafkaReporter(KafkaSettings kafka, RegionId region) {
     this(kafka, region, IdleState.REST_AFTER);
@@ -70,10 +71,11 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
-    // Reconnect and refresh metadata rarely, to save an idle site's traffic. An error still triggers a metadata refresh.
+    // Reconnect and refresh metadata rarely, to save an idle site's traffic. An error still
+    // triggers a metadata refresh.
     properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
     properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
-    this.producer = ClockSafeClient.lazyProducer(properties);
+    this.producer = ClockStepSafeClient.lazyProducer(properties);
   }
 
   /** Returns the agent's idle state. A report about work, or a failed send, wakes the agent. */
@@ -128,7 +130,10 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     };
   }
 
-  /** Sends the agent's registration, or its request that the coordinators accept its store. Returns at once; closing waits until it is sent. */
+  /**
+   * Sends the agent's registration, or its request that the coordinators accept its store. Returns
+   * at once; closing waits until it is sent.
+   */
   public void register(AgentMessage message) {
     replace(message.agentId().value(), message);
   }
@@ -142,19 +147,24 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     replace("links/" + links.region(), links);
   }
 
-  /** Reports which view the agent has applied. The record replaces the previous one, and stays in Kafka when the agent unregisters. */
+  /**
+   * Reports which view the agent has applied. The record replaces the previous one, and stays in
+   * Kafka when the agent unregisters.
+   */
   public void report(AgentMessage.ViewApplied view) {
     replace("view/" + view.agentId(), view);
   }
 
-  /** Publishes a message about backups. It replaces the region's previous message of the same type. */
+  /**
+   * Publishes a message about backups. It replaces the region's previous message of the same type.
+   */
   public void reportBackups(AgentMessage message) {
     replace(StrictJson.nameOf(message.getClass()) + "/" + message.region(), message);
   }
 
   /**
-   * Publishes the agent's health check results, and returns whether Kafka has acknowledged them. Does not wake a resting
-   * agent.
+   * Publishes the agent's health check results, and returns whether Kafka has acknowledged them.
+   * Does not wake a resting agent.
    */
   public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
     var record =

@@ -92,7 +92,8 @@ public record ShareGroup(RegionId region) {
     try {
       change(admin, NECESSARY, Set.of());
     } catch (InvalidConfigurationException e) {
-      // Retry, and delete the optional settings: the broker also validates the group's stored settings, which its current limits may no longer allow.
+      // Retry, and delete the optional settings: the broker also validates the group's stored
+      // settings, which its current limits may no longer allow.
       change(admin, NECESSARY, PROMPT_ASSIGNMENT.keySet());
     }
   }

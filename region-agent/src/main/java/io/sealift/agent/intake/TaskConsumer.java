@@ -42,8 +42,8 @@ public final class TaskConsumer implements AutoCloseable {
   private static final int AHEAD = 1;
 
   /**
-   * The maximum number of hung attempts that have their slots freed for new tasks. There is a limit because each of them keeps a
-   * thread and a few MiB.
+   * The maximum number of hung attempts that have their slots freed for new tasks. There is a limit
+   * because each of them keeps a thread and a few MiB.
    */
   private static final int MOST_STUCK = 16;
 
@@ -55,7 +55,7 @@ public final class TaskConsumer implements AutoCloseable {
 
   private final TaskRunner work;
   private final int slots;
-  private final TaskReader reader;
+  private final TaskRecordDecoder reader;
   private final Traces traces = new Traces();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CopySlots places;
@@ -87,7 +87,10 @@ public final class TaskConsumer implements AutoCloseable {
   public record Capacity(
       int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, IdleState pace) {}
 
-  /** Creates the consumer. {@link ShareGroup#configure} must have run before {@link #start} is called. */
+  /**
+   * Creates the consumer. {@link ShareGroup#configure} must have run before {@link #start} is
+   * called.
+   */
   public TaskConsumer(
       KafkaSettings kafka,
       ShareGroup group,
@@ -98,7 +101,7 @@ public final class TaskConsumer implements AutoCloseable {
     this.work = work;
     this.slots = capacity.slots();
     this.hangsAt = capacity.hangsAt();
-    this.reader = new TaskReader(group.region(), meters);
+    this.reader = new TaskRecordDecoder(group.region(), meters);
     this.places =
         new CopySlots(
             capacity.slots() + AHEAD, AgentMessage.LIMITED_BESIDE_SLOTS, capacity.isLimited());
@@ -120,7 +123,8 @@ public final class TaskConsumer implements AutoCloseable {
   }
 
   /**
-   * Returns the number of free slots to report: the slots minus all running tasks, but at least 1 while the agent can still start a task.
+   * Returns the number of free slots to report: the slots minus all running tasks, but at least 1
+   * while the agent can still start a task.
    */
   public int freeSlots() {
     boolean takesTasks = stopped.getCount() > 0 && places.free() > AHEAD;
@@ -145,7 +149,8 @@ public final class TaskConsumer implements AutoCloseable {
         return false;
       }
       workers.shutdown();
-      // Wait for the slots to be released, not for the threads to end, because a hung thread may never end.
+      // Wait for the slots to be released, not for the threads to end, because a hung thread may
+      // never end.
       while (places.held() > 0 && deadline - System.nanoTime() > 0) {
         boolean unused = workers.awaitTermination(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
       }

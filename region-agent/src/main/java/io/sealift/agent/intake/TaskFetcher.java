@@ -24,11 +24,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
-  // How long a task's acknowledgement may wait to be sent with the next poll, before it is committed separately.
+  // How long a task's acknowledgement may wait to be sent with the next poll, before it is
+  // committed separately.
   private static final Duration ACKNOWLEDGE = Duration.ofMillis(200);
   // How often a busy agent checks its connections. A free slot ends the wait.
   private static final Duration BUSY = Duration.ofSeconds(1);
-  // The long-poll timeout for fetching tasks. A longer one would save an idle agent work, but delay its shutdown, which waits for the last fetch.
+  // The long-poll timeout for fetching tasks. A longer one would save an idle agent work, but delay
+  // its shutdown, which waits for the last fetch.
   private static final Duration FETCH = Duration.ofSeconds(1);
   private static final int FETCH_BYTES = 32 << 10;
   private static final long HEALTH_CHECK_MILLIS = 500;
@@ -76,7 +78,8 @@ public final class TaskFetcher implements Runnable {
   public void run() {
     try {
       while (stopped.getCount() > 0) {
-        // Join the share group only while the agent is not resting, because each member sends a heartbeat every 5 s.
+        // Join the share group only while the agent is not resting, because each member sends a
+        // heartbeat every 5 s.
         if (pace.awaitBusy(FETCH)) {
           consume();
         }
@@ -96,18 +99,23 @@ public final class TaskFetcher implements Runnable {
     }
   }
 
-  /** Returns the share consumer's settings. It fetches one task at a time, so that it holds no task that another agent could start sooner. */
+  /**
+   * Returns the share consumer's settings. It fetches one task at a time, so that it holds no task
+   * that another agent could start sooner.
+   */
   private Map<String, Object> properties() {
     Map<String, Object> properties = kafka.shareConsumer(group.name());
     properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
     properties.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
-    // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch. It always sends the
+    // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch.
+    // It always sends the
     // first batch, even a larger one.
     properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
     properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH.toMillis());
     // Allow a long time between polls, because this thread does not poll while all slots are taken.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
-    // Make the idle timeout as long as the poll interval, or Kafka warns that a connection may be closed between two polls.
+    // Make the idle timeout as long as the poll interval, or Kafka warns that a connection may be
+    // closed between two polls.
     properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
     return properties;
   }

@@ -8,7 +8,9 @@ import io.sealift.protocol.message.WrappedKey;
 import java.time.InstantSource;
 
 /**
- * Unwraps a data key once for each job, however many segments need it. Outside a job, the key is cached per account and purpose. So the audit log has a record for each job, account and purpose that used the key.
+ * Unwraps a data key once for each job, however many segments need it. Outside a job, the key is
+ * cached per account and purpose. So the audit log has a record for each job, account and purpose
+ * that used the key.
  *
  * <p>The catalogue is asked before each use. So a disabled or deleted key stops all agents at their
  * next segment, as it would without a cache. Safe for use by many threads.
@@ -33,7 +35,10 @@ public final class CachingKeyWrapper implements KeyWrapper {
     this.user = user;
   }
 
-  /** Returns the data key cache, which this wrapper shares with the views that {@link #on} creates. The wrapper's creator must close it. */
+  /**
+   * Returns the data key cache, which this wrapper shares with the views that {@link #on} creates.
+   * The wrapper's creator must close it.
+   */
   public KeyCache<?> cache() {
     return cache;
   }
@@ -50,8 +55,8 @@ public final class CachingKeyWrapper implements KeyWrapper {
   }
 
   @Override
-  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
-      throws KmsException {
+  public GeneratedDataKey generateDataKey(
+      KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
     return wrapper.generateDataKey(key, caller, context);
   }
 
@@ -59,7 +64,8 @@ public final class CachingKeyWrapper implements KeyWrapper {
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     CacheKey name = new CacheKey(wrapped, context, user);
     KeyCache.KeyLoader<KmsException> source = () -> wrapper.unwrap(wrapped, context);
-    // If the key is not usable, bypass the cache and let the key service refuse the call, so that the reason is exact and is in the audit log.
+    // If the key is not usable, bypass the cache and let the key service refuse the call, so that
+    // the reason is exact and is in the audit log.
     return catalog.isUsable(wrapped.keyId(), wrapped.keyVersion()) && isConfirmed(wrapped, context)
         ? cache.get(name, source)
         : cache.renew(name, source);

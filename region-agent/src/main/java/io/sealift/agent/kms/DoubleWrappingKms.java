@@ -17,9 +17,13 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Decorates a key service, and encrypts each wrapped data key a second time with an {@link ExternalMasterKey}. Keys that were wrapped before the master key was configured can still be unwrapped.
+ * Decorates a key service, and encrypts each wrapped data key a second time with an {@link
+ * ExternalMasterKey}. Keys that were wrapped before the master key was configured can still be
+ * unwrapped.
  *
- * <p>The result of removing the second encryption is cached for a minute. That result is still wrapped, so disabling a key in the decorated service takes effect at once. Safe for use by many threads.
+ * <p>The result of removing the second encryption is cached for a minute. That result is still
+ * wrapped, so disabling a key in the decorated service takes effect at once. Safe for use by many
+ * threads.
  */
 public final class DoubleWrappingKms implements Kms {
   private static final Duration KEPT = Duration.ofMinutes(1);
@@ -28,7 +32,8 @@ public final class DoubleWrappingKms implements Kms {
   private record CacheKey(String blob, EncryptionContext context) {}
 
   /**
-   * A cached wrapped key with the {@link ExternalMasterKey}'s encryption removed. Its lock makes concurrent threads share one decryption request.
+   * A cached wrapped key with the {@link ExternalMasterKey}'s encryption removed. Its lock makes
+   * concurrent threads share one decryption request.
    */
   private final class CachedWrappedKey {
     private String blob = "";
@@ -40,7 +45,8 @@ public final class DoubleWrappingKms implements Kms {
     }
 
     synchronized String get(CacheKey name) throws KmsException {
-      // Bypass the cache while Vault is unavailable, so that all keys fail together. Otherwise a copy could get its own key but not the older version's, and would transfer whole blocks.
+      // Bypass the cache while Vault is unavailable, so that all keys fail together. Otherwise a
+      // copy could get its own key but not the older version's, and would transfer whole blocks.
       if (outer.isUnavailable() || !clock.instant().isBefore(until)) {
         keep(opened(name.blob(), name.context().canonicalBytes()));
       }
@@ -66,11 +72,11 @@ public final class DoubleWrappingKms implements Kms {
   }
 
   @Override
-  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
-      throws KmsException {
-    try (DataKeyPair pair = inner.generateDataKey(key, caller, context)) {
+  public GeneratedDataKey generateDataKey(
+      KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
+    try (GeneratedDataKey pair = inner.generateDataKey(key, caller, context)) {
       WrappedKey twice = wrappedAgain(pair.wrapped(), context);
-      return new DataKeyPair(pair.dataKey().copy().orElseThrow(), twice);
+      return new GeneratedDataKey(pair.dataKey().copy().orElseThrow(), twice);
     }
   }
 
@@ -102,7 +108,10 @@ public final class DoubleWrappingKms implements Kms {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Decrypts a wrapped key with the {@link ExternalMasterKey}. A blob that was not encrypted with it, or is malformed, is returned unchanged. */
+  /**
+   * Decrypts a wrapped key with the {@link ExternalMasterKey}. A blob that was not encrypted with
+   * it, or is malformed, is returned unchanged.
+   */
   private String opened(String blob, byte[] context) throws KmsException {
     byte[] text;
     try {

@@ -2,8 +2,8 @@ package io.sealift.agent.kms;
 
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.model.AccountId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import java.nio.charset.StandardCharsets;
@@ -11,13 +11,14 @@ import java.util.UUID;
 
 /**
  * Binds a wrapped key to one region and one use. It can be unwrapped only with an equal context.
- * The first line of {@code text} names the kind of secret, so that a data key cannot be requested as a VM disk's passphrase, which is handed to hosts.
+ * The first line of {@code text} names the kind of secret, so that a data key cannot be requested
+ * as a VM disk's passphrase, which is handed to hosts.
  *
  * @param resource the id of the snapshot or the VM's disk
  */
 public record EncryptionContext(RegionId region, String resource, String text) {
   /** The context of a snapshot's data key. */
-  public EncryptionContext(RegionId region, SnapshotId snapshotId, SealId sealId) {
+  public EncryptionContext(RegionId region, SnapshotId snapshotId, DataKeyId sealId) {
     this(
         region,
         snapshotId.value(),

@@ -26,11 +26,16 @@ public interface ExternalMasterKey {
    */
   byte[] open(String sealed, byte[] context) throws KmsException;
 
-  /** Whether the last request to the external key service failed because of an outage. Sends no request itself. */
+  /**
+   * Whether the last request to the external key service failed because of an outage. Sends no
+   * request itself.
+   */
   boolean isUnavailable();
 
   /**
-   * Returns a one-line reason if this key cannot decrypt {@code sealed}. The result is cached for up to a minute. The ciphertext is also kept as a canary: while it cannot be decrypted, other failures count as an outage.
+   * Returns a one-line reason if this key cannot decrypt {@code sealed}. The result is cached for
+   * up to a minute. The ciphertext is also kept as a canary: while it cannot be decrypted, other
+   * failures count as an outage.
    */
   Optional<String> problem(String sealed, byte[] context);
 

@@ -34,7 +34,8 @@ public final class KeyCache<N> implements AutoCloseable {
     DataKey get() throws E;
   }
 
-  // Holds futures, so that no lock is held while a key is loaded. Package-private, so that tests can check that keys are wiped.
+  // Holds futures, so that no lock is held while a key is loaded. Package-private, so that tests
+  // can check that keys are wiped.
   final AsyncCache<N, DataKey> keys;
 
   /** Creates a cache in which a key expires five minutes after it was loaded. */
@@ -87,7 +88,8 @@ public final class KeyCache<N> implements AutoCloseable {
   }
 
   /**
-   * Loads the key again from {@code source}, and caches it. The previously cached key is wiped first.
+   * Loads the key again from {@code source}, and caches it. The previously cached key is wiped
+   * first.
    *
    * @throws E if the source fails; the old key is then no longer cached
    */

@@ -35,7 +35,7 @@ public interface KeyWrapper {
    *     {@code KEY_PENDING_DELETION} if the caller cannot use the key, or {@code
    *     KEY_SERVICE_UNAVAILABLE} if a retry may help
    */
-  DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
+  GeneratedDataKey generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
       throws KmsException;
 
   /**

@@ -47,7 +47,10 @@ public final class KmsException extends FailureException {
     this.kind = kind;
   }
 
-  /** Creates an exception for a temporary outage of Vault or of the key ring's bucket. It does not mean that a key is lost. */
+  /**
+   * Creates an exception for a temporary outage of Vault or of the key ring's bucket. It does not
+   * mean that a key is lost.
+   */
   public static KmsException outage(String message) {
     return new KmsException(Kind.OUTAGE, FailureCode.KEY_SERVICE_UNAVAILABLE, message);
   }
@@ -65,7 +68,10 @@ public final class KmsException extends FailureException {
     return kind == Kind.UNWRITABLE;
   }
 
-  /** Creates an exception for a ciphertext that the {@link ExternalMasterKey} cannot decrypt, although that key is available. */
+  /**
+   * Creates an exception for a ciphertext that the {@link ExternalMasterKey} cannot decrypt,
+   * although that key is available.
+   */
   public static KmsException lost(String message) {
     return new KmsException(Kind.LOST, FailureCode.KEY_NOT_FOUND, message);
   }

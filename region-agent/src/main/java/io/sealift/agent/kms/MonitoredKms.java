@@ -76,7 +76,8 @@ public final class MonitoredKms implements Kms {
   }
 
   /**
-   * Decorates {@code kms}, the key service of {@code region}. Audit records show the purpose "unknown" unless {@link #on} supplies one.
+   * Decorates {@code kms}, the key service of {@code region}. Audit records show the purpose
+   * "unknown" unless {@link #on} supplies one.
    */
   public MonitoredKms(
       Kms kms, RegionId region, AuditTrail trail, MeterRegistry meters, Sleeper pause) {
@@ -114,8 +115,8 @@ public final class MonitoredKms implements Kms {
       String action, String keyId, Optional<AccountId> account, String resource) {}
 
   @Override
-  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
-      throws KmsException {
+  public GeneratedDataKey generateDataKey(
+      KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
     return recorded(
         use("generate", key, caller, context),
         "generate",

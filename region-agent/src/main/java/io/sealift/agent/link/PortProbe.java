@@ -9,7 +9,7 @@ import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.LinkProbe;
+import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
@@ -30,7 +30,7 @@ public final class PortProbe {
    *
    * @param isThorough also sends large packets, which doubles the traffic
    */
-  public static LinkProbe of(AgentRegistered agent, boolean isThorough) {
+  public static LinkProbeResult of(AgentRegistered agent, boolean isThorough) {
     Dialer blockPort;
     try {
       blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
@@ -38,7 +38,8 @@ public final class PortProbe {
       return result(
           agent, agent.controlEndpoint(), Optional.of(controlFault(agent, e, isThorough)), 0);
     }
-    // Report the agent's primary address even if another one was dialed, because users and LinkProbes identify the agent by it.
+    // Report the agent's primary address even if another one was dialed, because users and
+    // LinkProbeScheduler identify the agent by it.
     try (DialedConnection block = blockPort.open(TIMEOUT)) {
       Optional<NetworkPathFault> fault =
           isThorough
@@ -58,7 +59,8 @@ public final class PortProbe {
     if (!wasAccepted) {
       return NetworkPathProbe.unconnected(e);
     }
-    // In a quick probe, assume that a TLS error means another machine at this address. That is common, because sites often use the same private addresses.
+    // In a quick probe, assume that a TLS error means another machine at this address. That is
+    // common, because sites often use the same private addresses.
     if (!isThorough && e instanceof SSLException) {
       return NetworkPathFault.otherMachine("it lacks the agent's certificate");
     }
@@ -68,12 +70,12 @@ public final class PortProbe {
         .orElse(new NetworkPathFault(NetworkPathFault.Cause.SILENT, "no answer"));
   }
 
-  private static LinkProbe result(
+  private static LinkProbeResult result(
       AgentRegistered agent,
       Endpoint tried,
       Optional<NetworkPathFault> fault,
       long roundTripNanos) {
-    return new LinkProbe(
+    return new LinkProbeResult(
         agent.region(),
         agent.certificateSha256(),
         tried,

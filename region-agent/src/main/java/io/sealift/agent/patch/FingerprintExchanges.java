@@ -28,7 +28,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the source region's {@link FingerprintExchange}s, in which sites describe older versions that the source lacks. A site may send false fingerprints, so they are used only for that site's patch. Safe for use by many threads.
+ * Holds the source region's {@link FingerprintExchange}s, in which sites describe older versions
+ * that the source lacks. A site may send false fingerprints, so they are used only for that site's
+ * patch. Safe for use by many threads.
  */
 final class FingerprintExchanges implements AutoCloseable {
   /**
@@ -41,7 +43,8 @@ final class FingerprintExchanges implements AutoCloseable {
   private static final Duration KEPT = Duration.ofHours(1);
 
   /**
-   * Limits the disk space for a fingerprint table: it covers an older version with at most this many times as much data as the newer version.
+   * Limits the disk space for a fingerprint table: it covers an older version with at most this
+   * many times as much data as the newer version.
    */
   private static final int TABLE_FACTOR = 16;
 
@@ -52,7 +55,8 @@ final class FingerprintExchanges implements AutoCloseable {
   private final TransferCache spare;
 
   /**
-   * The regions from which a fingerprint reply is being processed. A concurrent reply from the same region is refused, because waiting would block a server thread.
+   * The regions from which a fingerprint reply is being processed. A concurrent reply from the same
+   * region is refused, because waiting would block a server thread.
    */
   private final Set<RegionId> busy = ConcurrentHashMap.newKeySet();
 
@@ -69,7 +73,10 @@ final class FingerprintExchanges implements AutoCloseable {
     this.spare = spare;
   }
 
-  /** Processes the fingerprints that a site has sent. Returns the next request for fingerprints, or empty if the exchange is complete. */
+  /**
+   * Processes the fingerprints that a site has sent. Returns the next request for fingerprints, or
+   * empty if the exchange is complete.
+   */
   Optional<byte[]> accept(
       RegionId site,
       PatchService.VersionPair pair,

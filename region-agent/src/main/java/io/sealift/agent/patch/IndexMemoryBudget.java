@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the heap used by the page indexes of older versions while patches are computed. A patch waits until its whole index fits, because a smaller index finds fewer matches and so gives a larger patch. Safe for use by many threads.
+ * Limits the heap used by the page indexes of older versions while patches are computed. A patch
+ * waits until its whole index fits, because a smaller index finds fewer matches and so gives a
+ * larger patch. Safe for use by many threads.
  */
 final class IndexMemoryBudget {
   /** Each patch also needs buffers and threads, so only this many are made at once. */
@@ -26,7 +28,10 @@ final class IndexMemoryBudget {
     this.free = new Semaphore(totalKib);
   }
 
-  /** Returns the maximum size of one page index, in bytes. It is less than the whole budget, so that a small disk can be indexed at the same time. */
+  /**
+   * Returns the maximum size of one page index, in bytes. It is less than the whole budget, so that
+   * a small disk can be indexed at the same time.
+   */
   long maxBytes() {
     return (long) (totalKib - totalKib / MAX_PATCHES) * KIB;
   }

@@ -3,7 +3,7 @@ package io.sealift.agent.patch;
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.StoredDisk;
 import io.sealift.agent.store.StoreException;
@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The newer and the older version from which the source region computes a patch. Safe for use by many threads.
+ * The newer and the older version from which the source region computes a patch. Safe for use by
+ * many threads.
  *
- * @param snapshots opens the snapshots, and audits key use under the job that first requested the patch
+ * @param snapshots opens the snapshots, and audits key use under the job that first requested the
+ *     patch
  * @param older the older version's name in the patch's files
  * @param secret of the older version, for the patch's keys
  * @param held this region's copy of the older version
@@ -47,7 +49,7 @@ record PatchInputs(
     Optional<FingerprintExchange> surveyed) {
   /** Opens the older version's bytes, if this region has them. */
   DeltaBase openOlder(SnapshotGeometry geometry) throws FailureException {
-    return new DeltaBases(snapshots).open(held, geometry);
+    return new DeltaBaseProvider(snapshots).open(held, geometry);
   }
 
   /** Computes and stores the patch file for one segment that holds data. */
@@ -79,7 +81,8 @@ record PatchInputs(
                 changed,
                 pool.lenderFor(stop),
                 unit -> append(file, new PatchHead(hashes, units).fileLength(), unit, units));
-        // Discard the patch if the older version was deleted meanwhile. Opening that version does not detect the deletion while its manifest is cached.
+        // Discard the patch if the older version was deleted meanwhile. Opening that version does
+        // not detect the deletion while its manifest is cached.
         if (held.isPresent() && !(bytes.isPresent() && snapshots.exists(held.get()))) {
           throw new FailureException(
               FailureCode.UNSUPPORTED, "the older version can no longer be read");

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work queue of one patch: the segments for which a patch file must still be computed. Those that a site waits for come first. Safe for use by many
- * threads.
+ * The work queue of one patch: the segments for which a patch file must still be computed. Those
+ * that a site waits for come first. Safe for use by many threads.
  */
 final class PatchQueue {
   private final NavigableSet<Integer> unmade = new TreeSet<>();
@@ -39,7 +39,9 @@ final class PatchQueue {
     return Optional.of(wanted.computeIfAbsent(segment, number -> new CompletableFuture<>()));
   }
 
-  /** Queues segments to be computed before a site requests them, so that its download need not wait. */
+  /**
+   * Queues segments to be computed before a site requests them, so that its download need not wait.
+   */
   synchronized void addAll(Collection<Integer> segments) {
     unmade.addAll(segments);
   }

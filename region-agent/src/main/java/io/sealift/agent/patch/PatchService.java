@@ -3,7 +3,7 @@ package io.sealift.agent.patch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.transfer.FingerprintReply;
@@ -28,22 +28,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Computes, caches and serves the patches that other regions request from this agent. The first request for a pair of versions starts a {@link PatchJob},
- * and all later ones get its files. Only a ticket names a pair, so a site cannot order any patch it
- * likes. Safe for use by many threads.
+ * Computes, caches and serves the patches that other regions request from this agent. The first
+ * request for a pair of versions starts a {@link PatchComputation}, and all later ones get its
+ * files. Only a ticket names a pair, so a site cannot order any patch it likes. Safe for use by
+ * many threads.
  */
 public final class PatchService implements AutoCloseable {
-  /** Identifies a patch by its two versions. {@code older} is the name that the older version has in the patch's file names. */
+  /**
+   * Identifies a patch by its two versions. {@code older} is the name that the older version has in
+   * the patch's file names.
+   */
   record VersionPair(SnapshotId newer, String older) {}
 
   private final CommittedSnapshots snapshots;
-  private final PatchJob.Dependencies tools;
+  private final PatchComputation.Dependencies tools;
   private final FingerprintExchanges surveys;
-  private final Map<VersionPair, PatchJob> jobs = new ConcurrentHashMap<>();
+  private final Map<VersionPair, PatchComputation> jobs = new ConcurrentHashMap<>();
 
   /**
    * Creates a service that keeps its patch files in the transfer cache {@code spare}.
- * @param indexBytes the heap budget for the page indexes of older versions
+   *
+   * @param indexBytes the heap budget for the page indexes of older versions
    */
   public PatchService(
       CommittedSnapshots snapshots,
@@ -53,7 +58,7 @@ public final class PatchService implements AutoCloseable {
       MeterRegistry meters) {
     this.snapshots = snapshots;
     this.tools =
-        new PatchJob.Dependencies(
+        new PatchComputation.Dependencies(
             spare,
             pool,
             new IndexMemoryBudget(indexBytes),
@@ -71,12 +76,14 @@ public final class PatchService implements AutoCloseable {
       throws FailureException {
     CommittedSnapshots audited = audited(ticket);
     VersionPair pair = pair(ticket, kind);
-    // Open the snapshots before looking for a cached patch file, so that disabling the key of either version also blocks access to that file.
+    // Open the snapshots before looking for a cached patch file, so that disabling the key of
+    // either version also blocks access to that file.
     DiskHashes newer = audited.hashes(pair.newer());
     boolean isShared = kind == PatchKind.SHARED;
     List<BlockSet> changed =
         isShared ? newer.changedSince(audited.hashes(held(ticket))) : newer.dataBlocks();
-    // Refuse a segment without changed data. No patch file is prepared for it, so each request would make this agent index the older version again.
+    // Refuse a segment without changed data. No patch file is prepared for it, so each request
+    // would make this agent index the older version again.
     if (changed.stream().noneMatch(blocks -> blocks.segment() == segment)) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the segment holds no changed data");
     }
@@ -93,7 +100,7 @@ public final class PatchService implements AutoCloseable {
   private static PatchInputs sharedOrder(TransferTicket.Pull ticket, CommittedSnapshots audited)
       throws FailureException {
     SnapshotId held = held(ticket);
-    byte[] secret = new DeltaBases(audited).secret(held, PatchKind.SHARED);
+    byte[] secret = new DeltaBaseProvider(audited).secret(held, PatchKind.SHARED);
     return new PatchInputs(
         audited, ticket.snapshotId(), held.value(), secret, Optional.of(held), Optional.empty());
   }
@@ -105,14 +112,14 @@ public final class PatchService implements AutoCloseable {
     if (joined.isPresent()) {
       return joined.get();
     }
-    PatchJob job = new PatchJob(order, tools);
+    PatchComputation job = new PatchComputation(order, tools);
     CompletableFuture<Void> made = job.queue().want(segment).orElseThrow();
     jobs.put(pair, job);
-    PatchJob.start("patch-" + pair.newer(), job::run, () -> ended(pair, job));
+    PatchComputation.start("patch-" + pair.newer(), job::run, () -> ended(pair, job));
     return made;
   }
 
-  private synchronized void ended(VersionPair pair, PatchJob job) {
+  private synchronized void ended(VersionPair pair, PatchComputation job) {
     if (jobs.remove(pair, job) && job.queue().isComplete()) {
       surveys.remove(pair);
     }
@@ -148,7 +155,8 @@ public final class PatchService implements AutoCloseable {
     if (kind == PatchKind.SHARED) {
       return new VersionPair(ticket.snapshotId(), held(ticket).value());
     }
-    // Include the reuse granularity (bytes or pages) in the cache key, because a site refuses a patch with a finer granularity than it allows.
+    // Include the reuse granularity (bytes or pages) in the cache key, because a site refuses a
+    // patch with a finer granularity than it allows.
     String reuse = older(ticket).atSource().isPresent() ? "bytes" : "pages";
     return new VersionPair(
         ticket.snapshotId(),

@@ -58,11 +58,15 @@ public final class PatchWriter implements AutoCloseable {
     }
   }
 
-  /** Writes the head, and renames the file to its final name, if all patch windows that the head lists were written. Call it at most once. */
+  /**
+   * Writes the head, and renames the file to its final name, if all patch windows that the head
+   * lists were written. Call it at most once.
+   */
   public synchronized void complete(PatchHead head) throws IOException {
     if (head.units().stream().allMatch(unit -> written.intersects(unit.blocks().toBitSet()))) {
       write(key.seal(head), 0);
-      // Sync before the rename: a patch truncated by a power cut would make each site fetch whole blocks.
+      // Sync before the rename: a patch truncated by a power cut would make each site fetch whole
+      // blocks.
       file.force(false);
       Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -71,7 +75,8 @@ public final class PatchWriter implements AutoCloseable {
   private void write(byte[] bytes, long position) throws IOException {
     ByteBuffer left = ByteBuffer.wrap(bytes);
     while (left.position() < bytes.length) {
-      // Write in small pieces, because the JDK caches a direct buffer per thread that is as large as the largest write.
+      // Write in small pieces, because the JDK caches a direct buffer per thread that is as large
+      // as the largest write.
       file.write(
           left.limit(Math.min(bytes.length, left.position() + PIECE_BYTES)),
           position + left.position());

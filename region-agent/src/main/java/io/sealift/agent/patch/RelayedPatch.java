@@ -29,13 +29,18 @@ public final class RelayedPatch implements AutoCloseable {
 
   /**
    * Prepares to cache a received patch for other regions.
- * @param opener creates the cache file; empty if this region is not a hub, so that nothing is cached
+   *
+   * @param opener creates the cache file; empty if this region is not a hub, so that nothing is
+   *     cached
    */
   public RelayedPatch(Optional<WriterFactory> opener) {
     this.opener = opener;
   }
 
-  /** Creates the cache file for the incoming patch that {@code head} describes. Call it at most once. */
+  /**
+   * Creates the cache file for the incoming patch that {@code head} describes. Call it at most
+   * once.
+   */
   public synchronized void begin(PatchHead head) {
     try {
       if (opener.isPresent()) {

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.sealift.agent.attempt.LinkConnectionScaler;
 import io.sealift.agent.attempt.TransferMemoryBudget;
-import io.sealift.blocks.transfer.LinkSpeed;
+import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import java.util.Map;
@@ -24,7 +24,7 @@ public final class InboundLinks {
    */
   record Link(
       LinkConnectionScaler connections,
-      LoadingCache<CopyJobId, LinkSpeed> speeds,
+      LoadingCache<CopyJobId, LinkSpeedEstimator> speeds,
       ThroughputEstimator rate,
       Lock survey) {}
 
@@ -46,7 +46,7 @@ public final class InboundLinks {
                 Caffeine.newBuilder()
                     .maximumSize(MAX_JOBS)
                     .executor(Runnable::run)
-                    .build(job -> new LinkSpeed()),
+                    .build(job -> new LinkSpeedEstimator()),
                 new ThroughputEstimator(),
                 new ReentrantLock()));
   }
@@ -56,7 +56,9 @@ public final class InboundLinks {
     return from(region).rate().bytesPerSecond();
   }
 
-  /** Whether the round trip to this region is so long that an attempt may need several connections. */
+  /**
+   * Whether the round trip to this region is so long that an attempt may need several connections.
+   */
   public boolean hasHighLatency(RegionId region) {
     return from(region).connections().hasHighLatency();
   }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One try to fetch the windows of a patch file, and to apply them. Safe for use by many threads.
  */
-final class PatchWindowFetcher implements ParallelPull.FetchStrategy {
+final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchWindowFetcher.class);
 
   /**
@@ -37,7 +37,7 @@ final class PatchWindowFetcher implements ParallelPull.FetchStrategy {
     boolean apply(PatchHead.WindowLocation place, PatchWindow unit) throws FailureException;
   }
 
-  private final PulledPatch.File file;
+  private final PatchDownload.File file;
   private final SegmentReceiver receiver;
   private final WindowConsumer target;
   private final boolean isLastTry;
@@ -58,7 +58,7 @@ final class PatchWindowFetcher implements ParallelPull.FetchStrategy {
    *     because the source may have made the file again under another key
    */
   PatchWindowFetcher(
-      PulledPatch.File file,
+      PatchDownload.File file,
       SegmentReceiver receiver,
       WindowConsumer target,
       BitSet tried,
@@ -107,7 +107,7 @@ final class PatchWindowFetcher implements ParallelPull.FetchStrategy {
   }
 
   @Override
-  public ParallelPull.PartFetcher over(SegmentPull pull) {
+  public ParallelSegmentFetcher.PartFetcher over(SegmentDownloader pull) {
     return part -> {
       List<PatchHead.WindowLocation> units = unitsOf(part);
       pull.need(
@@ -139,7 +139,7 @@ final class PatchWindowFetcher implements ParallelPull.FetchStrategy {
     tried.or(place.blocks().toBitSet());
   }
 
-  private Optional<PatchWindow> get(SegmentPull pull, PatchHead.WindowLocation place)
+  private Optional<PatchWindow> get(SegmentDownloader pull, PatchHead.WindowLocation place)
       throws FailureException {
     byte[] sealed = new byte[(int) place.range().length()];
     try {

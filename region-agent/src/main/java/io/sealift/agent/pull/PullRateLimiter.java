@@ -54,8 +54,8 @@ final class PullRateLimiter {
   }
 
   /**
-   * Adds the elapsed time to the timer's rate-limit stage, but only if this thread has waited. Otherwise other threads' work would count as waiting for the
-   * limit.
+   * Adds the elapsed time to the timer's rate-limit stage, but only if this thread has waited.
+   * Otherwise other threads' work would count as waiting for the limit.
    */
   private void book(boolean hasWaited) {
     if (hasWaited) {

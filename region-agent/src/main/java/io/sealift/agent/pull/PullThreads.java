@@ -35,7 +35,10 @@ final class PullThreads implements AutoCloseable {
   private int failures;
   private boolean ended;
 
-  /** Creates an empty thread group, and registers the attempt's first connection with the link until {@link #close}. */
+  /**
+   * Creates an empty thread group, and registers the attempt's first connection with the link until
+   * {@link #close}.
+   */
   PullThreads(LinkConnectionScaler link, AttemptContext context) {
     this.link = link;
     this.context = context;
@@ -55,7 +58,10 @@ final class PullThreads implements AutoCloseable {
     return true;
   }
 
-  /** Stops further threads from starting, because every remaining part of the segment is already being fetched. */
+  /**
+   * Stops further threads from starting, because every remaining part of the segment is already
+   * being fetched.
+   */
   void isServed() {
     link.markSaturated(context.attempt());
   }

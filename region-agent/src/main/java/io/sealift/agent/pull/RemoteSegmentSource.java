@@ -3,7 +3,7 @@ package io.sealift.agent.pull;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
-import io.sealift.blocks.transfer.LinkSpeed;
+import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.blocks.transfer.SegmentSource;
 import io.sealift.model.FailureException;
 import java.nio.ByteBuffer;
@@ -11,24 +11,25 @@ import java.util.Arrays;
 
 /** One thread's connection to the agents that have a segment. Confined to that thread. */
 final class RemoteSegmentSource implements SegmentSource {
-  private final SegmentPull pull;
-  private final PulledSegment segment;
+  private final SegmentDownloader pull;
+  private final RemoteSegment segment;
   private ByteBuffer arriving;
 
   /**
    * Creates a block source that fetches through {@code pull}.
    *
-   * @param arriving the receive buffer for a block that is fetched whole. If it is too small, a larger one is created
-   *     at the first such block
+   * @param arriving the receive buffer for a block that is fetched whole. If it is too small, a
+   *     larger one is created at the first such block
    */
-  RemoteSegmentSource(SegmentPull pull, PulledSegment segment, ByteBuffer arriving) {
+  RemoteSegmentSource(SegmentDownloader pull, RemoteSegment segment, ByteBuffer arriving) {
     this.pull = pull;
     this.segment = segment;
     this.arriving = arriving;
   }
 
   @Override
-  public LinkSpeed.Sample fetch(BlockSet blocks, BlockConsumer arrivals) throws FailureException {
+  public LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer arrivals)
+      throws FailureException {
     SegmentHead head = segment.head(pull);
     if (arriving.capacity() < blocks.geometry().blockSizeBytes()) {
       arriving = ByteBuffer.allocate(blocks.geometry().blockSizeBytes());
@@ -44,6 +45,6 @@ final class RemoteSegmentSource implements SegmentSource {
       nanos += pull.lastReadNanos();
     }
     pull.skipPadding(head, arriving);
-    return new LinkSpeed.Sample(bytes, nanos);
+    return new LinkSpeedEstimator.Sample(bytes, nanos);
   }
 }

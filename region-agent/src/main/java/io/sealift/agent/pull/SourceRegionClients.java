@@ -1,16 +1,16 @@
 package io.sealift.agent.pull;
 
-import io.sealift.agent.grant.GrantedKeys;
-import io.sealift.agent.grant.SourceClient;
-import io.sealift.agent.grant.SourceManifests;
+import io.sealift.agent.grant.SourceControlPortClient;
+import io.sealift.agent.grant.SourceDataKeyProvider;
+import io.sealift.agent.grant.SourceManifestCache;
 import io.sealift.agent.transfer.BlockClient;
-import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.agent.transfer.SourceAgentSelector;
 
 /** The agents of other regions, and the ways to get keys, manifests and blocks from them. */
 public record SourceRegionClients(
-    SourceAgents agents,
-    GrantedKeys grants,
-    SourceManifests manifests,
-    SourceClient control,
+    SourceAgentSelector agents,
+    SourceDataKeyProvider grants,
+    SourceManifestCache manifests,
+    SourceControlPortClient control,
     BlockClient blocks,
     InboundLinks links) {}

@@ -5,7 +5,10 @@ import java.util.Optional;
 
 /** A moving average of one link's throughput, which ignores idle time. Thread-safe. */
 final class ThroughputEstimator {
-  /** The decay period of the moving average: after this much transfer time, the weight of earlier samples is halved. */
+  /**
+   * The decay period of the moving average: after this much transfer time, the weight of earlier
+   * samples is halved.
+   */
   private static final long PERIOD_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final long LEAST_BYTES = 1 << 20;

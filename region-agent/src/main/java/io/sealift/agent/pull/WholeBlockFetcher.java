@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
  *
  * @param own the connection of the attempt's main thread
  */
-public record WholeBlockFetcher(SegmentPull own, PulledSegment segment, SegmentReceiver receiver)
-    implements ParallelPull.FetchStrategy {
+public record WholeBlockFetcher(
+    SegmentDownloader own, RemoteSegment segment, SegmentReceiver receiver)
+    implements ParallelSegmentFetcher.FetchStrategy {
   /**
    * Whether the missing blocks should come as a patch. May get a few of them, to measure the link.
    *
@@ -31,7 +32,7 @@ public record WholeBlockFetcher(SegmentPull own, PulledSegment segment, SegmentR
    *     the stop signal
    */
   public void getAll(AttemptContext context) throws FailureException {
-    ParallelPull.run(context, own, this);
+    ParallelSegmentFetcher.run(context, own, this);
   }
 
   @Override
@@ -45,12 +46,12 @@ public record WholeBlockFetcher(SegmentPull own, PulledSegment segment, SegmentR
   }
 
   @Override
-  public ParallelPull.PartFetcher over(SegmentPull pull) {
+  public ParallelSegmentFetcher.PartFetcher over(SegmentDownloader pull) {
     RemoteSegmentSource source = source(pull);
     return part -> receiver.fetch(part, source);
   }
 
-  private RemoteSegmentSource source(SegmentPull pull) {
+  private RemoteSegmentSource source(SegmentDownloader pull) {
     return new RemoteSegmentSource(
         pull, segment, pull == own ? segment.buffers().direct() : ByteBuffer.allocate(0));
   }

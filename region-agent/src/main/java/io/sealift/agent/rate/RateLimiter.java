@@ -9,7 +9,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits a transfer to a rate, which may change while the transfer runs. A caller's bytes are let through at once, and the next caller is delayed to make up for them. So a block of any size can pass, and the average rate is still right. Threads that share one limiter keep its rate together.
+ * Limits a transfer to a rate, which may change while the transfer runs. A caller's bytes are let
+ * through at once, and the next caller is delayed to make up for them. So a block of any size can
+ * pass, and the average rate is still right. Threads that share one limiter keep its rate together.
  */
 public final class RateLimiter {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -30,7 +32,8 @@ public final class RateLimiter {
       if (wanted != bytesPerSecond) {
         long now = System.nanoTime();
         long owedNanos = Math.max(0, freeAtNanos - now);
-        // Rescale the outstanding wait to the new rate: at ten times the rate, it takes a tenth of the time.
+        // Rescale the outstanding wait to the new rate: at ten times the rate, it takes a tenth of
+        // the time.
         freeAtNanos = now + (long) (owedNanos * ((double) bytesPerSecond / wanted));
         bytesPerSecond = wanted;
         rateChanged.signalAll();

@@ -11,7 +11,10 @@ import java.util.Optional;
  * at full speed. Thread-safe.
  */
 public final class RegionRateLimiter {
-  /** Payload bytes per byte of packet headers: Ethernet, IP and TCP add 66 bytes to every 1448 bytes of payload. */
+  /**
+   * Payload bytes per byte of packet headers: Ethernet, IP and TCP add 66 bytes to every 1448 bytes
+   * of payload.
+   */
   private static final int BYTES_PER_HEADER_BYTE = 22;
 
   private static final int REQUESTS_PER_SECOND = 8;

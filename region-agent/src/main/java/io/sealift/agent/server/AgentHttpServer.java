@@ -2,7 +2,7 @@ package io.sealift.agent.server;
 
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.server.ConnectionGuard;
-import io.sealift.net.server.GuardedTransport;
+import io.sealift.net.server.ConnectionLimitingTransport;
 import io.sealift.net.server.TcpSocketTuning;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 
 /** An HTTP server of an agent, with limits. By default, Vert.x has no timeouts. Thread-safe. */
 public abstract class AgentHttpServer {
-  // The connection limit for all ports together. It is high, because each peer on a high-latency link opens up to 32 connections.
+  // The connection limit for all ports together. It is high, because each peer on a high-latency
+  // link opens up to 32 connections.
   private static final int MAX_CONNECTIONS = 4096;
   private static final Duration HEAD = Duration.ofSeconds(20);
   private static final Duration IDLE = Duration.ofMinutes(1);
   private static final int MAX_INITIAL_LINE_BYTES = 1024;
-  // The limit for a request's headers. A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1 KiB in hexadecimal.
+  // The limit for a request's headers. A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1
+  // KiB in hexadecimal.
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   final Vertx vertx;
@@ -36,12 +38,15 @@ public abstract class AgentHttpServer {
 
   /** Creates the Vert.x that the ports of an agent need. */
   public static Vertx newVertx() {
-    return GuardedTransport.vertx(
+    return ConnectionLimitingTransport.vertx(
         new VertxOptions().setPreferNativeTransport(true),
         new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE));
   }
 
-  /** Returns the common server options: HTTP/1.1 only, no compression, an idle timeout, and size limits for request headers. */
+  /**
+   * Returns the common server options: HTTP/1.1 only, no compression, an idle timeout, and size
+   * limits for request headers.
+   */
   static HttpServerOptions serverOptions() {
     return new HttpServerOptions()
         .setIdleTimeout(Math.toIntExact(IDLE.toSeconds()))
@@ -54,7 +59,8 @@ public abstract class AgentHttpServer {
         .setUseAlpn(false)
         .setCompressionSupported(false)
         .setDecompressionSupported(false)
-        // Disable WebSocket compression: with it, each request in a long pipeline fails with a stack trace.
+        // Disable WebSocket compression: with it, each request in a long pipeline fails with a
+        // stack trace.
         .setPerFrameWebSocketCompressionSupported(false)
         .setPerMessageWebSocketCompressionSupported(false)
         .setTcpNoDelay(true)
@@ -76,7 +82,8 @@ public abstract class AgentHttpServer {
     server.requestHandler(
         request -> {
           ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
-          // If the connection may send no more requests, close it without a response, because the block port would have to sign an error response.
+          // If the connection may send no more requests, close it without a response, because the
+          // block port would have to sign an error response.
           if (!place.admitsRequest()) {
             place.abort();
             return;

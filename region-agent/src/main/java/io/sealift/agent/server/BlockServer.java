@@ -3,12 +3,10 @@ package io.sealift.agent.server;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.patch.PatchService;
-import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.agent.transfer.BlockPath;
+import io.sealift.agent.transfer.BlockPortUrlPath;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.PatchPendingException;
 import io.sealift.agent.transfer.TicketAuthorizer;
@@ -104,14 +102,12 @@ public final class BlockServer extends AgentHttpServer {
   private final Content content;
   private final Predicate<HttpServerRequest> users;
 
-  private final FileRegionCounter fileRegions;
+  private final SendfileByteCounter fileRegions;
   private final Counter patchBytes;
-  private final SegmentRelay relay;
-  private final BrokenTransfers broken = new BrokenTransfers();
+  private final BufferedSegmentSender relay;
+  private final TransferFailureCache broken = new TransferFailureCache();
 
-  /**
-   * Creates the server. {@code users} handles user transfers, and returns false for the rest.
-   */
+  /** Creates the server. {@code users} handles user transfers, and returns false for the rest. */
   public BlockServer(
       Vertx vertx,
       TicketAuthorizer gate,
@@ -122,10 +118,11 @@ public final class BlockServer extends AgentHttpServer {
     this.gate = gate;
     this.content = content;
     this.users = users;
-    this.fileRegions = new FileRegionCounter(meters.counter(MetricNames.BYTES, "path", "sendfile"));
+    this.fileRegions =
+        new SendfileByteCounter(meters.counter(MetricNames.BYTES, "path", "sendfile"));
     this.patchBytes = meters.counter(MetricNames.BYTES, "path", "patch");
     this.relay =
-        new SegmentRelay(
+        new BufferedSegmentSender(
             vertx, new Semaphore((int) Math.min(content.relayBytes(), Integer.MAX_VALUE)), meters);
     serve(
         connection -> {
@@ -158,7 +155,7 @@ public final class BlockServer extends AgentHttpServer {
     if (isStopping()) {
       throw new HttpRefusalException(503, "agent is stopping");
     }
-    BlockPath path = BlockPath.parse(String.valueOf(request.path())).orElse(null);
+    BlockPortUrlPath path = BlockPortUrlPath.parse(String.valueOf(request.path())).orElse(null);
     if (path == null || request.query() != null) {
       throw new HttpRefusalException(404, "no such resource");
     }
@@ -181,7 +178,8 @@ public final class BlockServer extends AgentHttpServer {
     };
   }
 
-  private Runnable check(HttpServerRequest request, TransferTicket.Pull ticket, BlockPath path)
+  private Runnable check(
+      HttpServerRequest request, TransferTicket.Pull ticket, BlockPortUrlPath path)
       throws HttpRefusalException {
     try {
       content.checks().check(ticket, path.segment(), path.block());

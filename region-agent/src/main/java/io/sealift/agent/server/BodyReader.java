@@ -43,7 +43,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   /** The low-water mark: below it, the socket is read again. */
   private static final int LOW_WAITING_BYTES = MAX_WAITING_BYTES / 2;
 
-  /** The time within which the next {@link #MIN_BYTES} of the request body must arrive. A client that sends slowly must not keep a thread. */
+  /**
+   * The time within which the next {@link #MIN_BYTES} of the request body must arrive. A client
+   * that sends slowly must not keep a thread.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final int MIN_BYTES = 64 << 10;
@@ -125,7 +128,8 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       channel.config().setAutoRead(false);
     }
     waiting.add(part);
-    // Check whether to resume reading the socket, because the consuming thread may have taken or discarded the queued parts in the meantime.
+    // Check whether to resume reading the socket, because the consuming thread may have taken or
+    // discarded the queued parts in the meantime.
     resume();
   }
 

@@ -38,7 +38,10 @@ public final class CongestionControlTuner {
     return new RawUnixChannelOption("TCP_CONGESTION", IPPROTO_TCP, TCP_CONGESTION, bytes);
   }
 
-  /** Switches a newly accepted connection from BBR to CUBIC if its round trip is short. Must be called on its event loop. */
+  /**
+   * Switches a newly accepted connection from BBR to CUBIC if its round trip is short. Must be
+   * called on its event loop.
+   */
   public static void tune(HttpConnection connection) {
     if (connection instanceof ConnectionBase base) {
       tune(base.channel());

@@ -1,7 +1,7 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.certificate.ClientCertificates;
-import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.snapshot.CommittedSnapshots;
@@ -28,13 +28,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The HTTPS server of an agent's control port. It serves grants, manifests and fingerprint exchanges to agents, authorizes users' uploads and downloads, tests keys for coordinators, and serves {@link HostApi}. Every request except {@link HostApi#GREET} needs a ticket, or a host's proof that it holds an access key.
+ * The HTTPS server of an agent's control port. It serves grants, manifests and fingerprint
+ * exchanges to agents, authorizes users' uploads and downloads, tests keys for coordinators, and
+ * serves {@link HostApi}. Every request except {@link HostApi#GREET} needs a ticket, or a host's
+ * proof that it holds an access key.
  */
 public final class ControlServer extends AgentHttpServer {
   private static final int MAX_BODY_BYTES = 96 << 10;
 
   private final Handlers handlers;
-  private final UserTransfers transfers;
+  private final UserTransferDispatcher transfers;
   private final Supplier<Endpoint> blockPort;
   private final String certificateSha256;
   private final Traces traces = new Traces();
@@ -44,32 +47,33 @@ public final class ControlServer extends AgentHttpServer {
     private final GrantHandler grants;
     private final ManifestHandler manifests;
     private final FingerprintReplyHandler surveys;
-    private final KeyTrialHandler keyTrials;
-    private final HostHandler hosts;
+    private final KeyTestHandler keyTrials;
+    private final HostApiHandler hosts;
 
     public Handlers(
         TicketAuthorizer gate,
         CommittedSnapshots snapshots,
         PatchService patches,
         Kms kms,
-        HostHandler hosts) {
+        HostApiHandler hosts) {
       this.surveys = new FingerprintReplyHandler(gate, patches);
       this.hosts = hosts;
       this.grants = new GrantHandler(gate, snapshots);
       this.manifests = new ManifestHandler(gate, snapshots);
-      this.keyTrials = new KeyTrialHandler(gate, kms);
+      this.keyTrials = new KeyTestHandler(gate, kms);
     }
   }
 
   /**
    * Creates a server that does not listen yet.
- * @param blockPort supplies the address to which clients are sent for the data of their transfers
+   *
+   * @param blockPort supplies the address to which clients are sent for the data of their transfers
    */
   public ControlServer(
       Vertx vertx,
       TlsCertificate certificate,
       Handlers handlers,
-      UserTransfers transfers,
+      UserTransferDispatcher transfers,
       Supplier<Endpoint> blockPort) {
     super(
         vertx,
@@ -77,7 +81,8 @@ public final class ControlServer extends AgentHttpServer {
             .setSsl(true)
             .setEnabledSecureTransportProtocols(Set.of("TLSv1.3"))
             .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()))
-            // A client certificate is optional, because users have none. Only agents that request a grant need one.
+            // A client certificate is optional, because users have none. Only agents that request a
+            // grant need one.
             .setClientAuth(ClientAuth.REQUEST)
             .setTrustOptions(TrustOptions.wrap(ClientCertificates.trustAnyAgentKey()))
             .setHandle100ContinueAutomatically(true));
@@ -89,17 +94,20 @@ public final class ControlServer extends AgentHttpServer {
   }
 
   private void handle(HttpServerRequest request) {
-    Responses answers =
-        new Responses(request, traces.next(request.headers().getAll(TraceParent.HEADER)), vertx);
+    AgentResponseWriter answers =
+        new AgentResponseWriter(
+            request, traces.next(request.headers().getAll(TraceParent.HEADER)), vertx);
     String path = String.valueOf(request.path());
     if (isStopping()) {
       answers.refuse(new HttpRefusalException(503, "agent is stopping"));
     } else if (request.query() != null) {
       answers.refuse(new HttpRefusalException(400, "a query is not allowed here"));
-    } else if (path.equals(SourceClient.GRANTS) && request.method().equals(HttpMethod.POST)) {
+    } else if (path.equals(SourceControlPortClient.GRANTS)
+        && request.method().equals(HttpMethod.POST)) {
       // Requests for grants and manifests have no body. One that is sent anyway is dropped unread.
       answers.jsonOf(() -> StrictJson.text(handlers.grants.handle(request, answers.trace())));
-    } else if (path.startsWith(SourceClient.MANIFESTS) && request.method().equals(HttpMethod.GET)) {
+    } else if (path.startsWith(SourceControlPortClient.MANIFESTS)
+        && request.method().equals(HttpMethod.GET)) {
       answers.jsonOf(() -> handlers.manifests.handle(request));
     } else if (path.startsWith(FingerprintReply.PATH) && request.method().equals(HttpMethod.POST)) {
       answerShort(request, answers, body -> handlers.surveys.handle(request, body));
@@ -107,17 +115,18 @@ public final class ControlServer extends AgentHttpServer {
       answerShort(
           request, answers, body -> handlers.keyTrials.handle(request, body, answers.trace()));
 
-    } else if (HostHandler.matches(HostApi.GREET, request)) {
+    } else if (HostApiHandler.matches(HostApi.GREET, request)) {
       answers.jsonOf(
           () ->
               StrictJson.text(
                   handlers.hosts.greet(certificateSha256).withBlockPort(blockPort.get().port())));
-    } else if (HostHandler.isPost(request)) {
+    } else if (HostApiHandler.isPost(request)) {
       answerShort(
           request,
           answers,
           body -> StrictJson.text(handlers.hosts.answer(request, body, answers.trace())));
-    } else if (AnnouncementHandler.handles(request) || AnnouncementHandler.opensSession(request)) {
+    } else if (TransferSetupHandler.handles(request)
+        || TransferSetupHandler.opensSession(request)) {
       receiveShort(
           request, answers, body -> transfers.announce(request, body, answers, blockPort.get()));
     } else if (!transfers.describe(request, answers)) {
@@ -132,12 +141,12 @@ public final class ControlServer extends AgentHttpServer {
   }
 
   private static void answerShort(
-      HttpServerRequest request, Responses answers, BodyHandler answer) {
+      HttpServerRequest request, AgentResponseWriter answers, BodyHandler answer) {
     receiveShort(request, answers, body -> answers.jsonOf(() -> answer.to(body)));
   }
 
   private static void receiveShort(
-      HttpServerRequest request, Responses answers, Consumer<byte[]> receiver) {
+      HttpServerRequest request, AgentResponseWriter answers, Consumer<byte[]> receiver) {
     try {
       requireShort(request);
     } catch (HttpRefusalException e) {

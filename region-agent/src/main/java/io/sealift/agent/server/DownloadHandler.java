@@ -7,20 +7,21 @@ import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.Disk;
-import io.sealift.blocks.transfer.ReadRequest;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentSender;
 import io.sealift.model.FailureException;
 import io.sealift.model.TraceParent;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.protocol.message.SegmentTransfer;
+import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.security.ticket.TransferTicket;
 import java.util.Base64;
 import java.util.Optional;
 
 /** Sends blocks of a committed snapshot to a user. Safe for use by many threads. */
 public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metrics) {
-  void handle(AnnouncedTransfers.AnnouncedTransfer transfer, int segment, SealedChannel channel)
+  void handle(
+      PendingTransferRegistry.AnnouncedTransfer transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException {
 
     try (Disk disk = open(transfer.ticket(), transfer.trace())) {
@@ -31,7 +32,9 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
   }
 
   void read(
-      AnnouncedTransfers.AnnouncedTransfer session, ReadRequest request, SealedChannel channel)
+      PendingTransferRegistry.AnnouncedTransfer session,
+      BlockReadRequest request,
+      SealedChannel channel)
       throws FailureException {
     session.stop().check();
     metrics.readRequests().increment();
@@ -45,10 +48,10 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
   }
 
   /** Returns the hashes of the disk's segments. The client checks them against the digest. */
-  SegmentTransfer.SegmentList segments(TransferTicket.OfUser ticket, TraceParent trace)
+  SegmentTransferHandshake.SegmentList segments(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
     try (OpenedSnapshot opened = snapshot(ticket, trace)) {
-      return new SegmentTransfer.SegmentList(
+      return new SegmentTransferHandshake.SegmentList(
           Base64.getEncoder().encodeToString(opened.hashes().encode()));
     }
   }

@@ -1,6 +1,6 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -26,7 +26,7 @@ record FingerprintReplyHandler(TicketAuthorizer gate, PatchService patches) {
     gate.caller(request, ticket.target());
     try {
       return StrictJson.text(
-          new SourceClient.FingerprintQuestion(
+          new SourceControlPortClient.FingerprintQuestion(
               patches
                   .exchangeFingerprints(ticket, FingerprintReply.decode(body))
                   .orElse(new byte[0])));

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A full-duplex byte stream that reads an HTTP request's body and writes its response's body. Created on the
- * event loop, then used by one other thread.
+ * A full-duplex byte stream that reads an HTTP request's body and writes its response's body.
+ * Created on the event loop, then used by one other thread.
  */
 final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoCloseable {
   /** The timeout for writing one frame: enough for a block at 2 KB/s. */
@@ -50,7 +50,8 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
     return new HttpBodyTransport(Optional.empty(), request.response(), stop);
   }
 
-  // Queues the frame first, and then waits for the previous write. So if the wait fails, no frame is missing from the stream before the error message that follows.
+  // Queues the frame first, and then waits for the previous write. So if the wait fails, no frame
+  // is missing from the stream before the error message that follows.
   @Override
   public void write(ByteBuffer frame) throws FailureException {
     CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();
@@ -90,7 +91,8 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
   }
 
   /**
-   * Always returns false. Callers use this method to detect an early error message from the peer, but a client's pending input is only pipelined data.
+   * Always returns false. Callers use this method to detect an early error message from the peer,
+   * but a client's pending input is only pipelined data.
    */
   @Override
   public boolean hasInput() {

@@ -72,7 +72,8 @@ public final class ManagementServer extends AgentHttpServer {
   }
 
   private void metrics(HttpServerRequest request) {
-    // Skip the scrape if the client has disconnected, so that abandoned requests do not occupy the worker threads that all ports share.
+    // Skip the scrape if the client has disconnected, so that abandoned requests do not occupy the
+    // worker threads that all ports share.
     vertx
         .executeBlocking(() -> request.response().closed() ? "" : telemetry.scrape(), false)
         .onSuccess(text -> answer(request, 200, text))

@@ -1,6 +1,6 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 record ManifestHandler(TicketAuthorizer gate, CommittedSnapshots snapshots) {
   String handle(HttpServerRequest request) throws HttpRefusalException, StoreException {
     TransferTicket.Pull ticket = gate.require(request, TransferTicket.Pull.class);
-    if (!request.path().equals(SourceClient.MANIFESTS + ticket.snapshotId())) {
+    if (!request.path().equals(SourceControlPortClient.MANIFESTS + ticket.snapshotId())) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
     gate.caller(request, ticket.target());

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.sealift.agent.server.AnnouncedTransfers.AnnouncedTransfer;
-import io.sealift.blocks.transfer.ReadRequest;
+import io.sealift.agent.server.PendingTransferRegistry.AnnouncedTransfer;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +26,10 @@ final class ReadSessions {
    */
   private static final int WINDOW = 256;
 
-  /** A read session with its replay protection: {@code used[n % WINDOW]} holds the highest request number {@code n} seen for that index. */
+  /**
+   * A read session with its replay protection: {@code used[n % WINDOW]} holds the highest request
+   * number {@code n} seen for that index.
+   */
   private record Session(AnnouncedTransfer announced, AtomicLongArray used) {}
 
   private final Cache<String, Session> sessions =
@@ -43,7 +46,7 @@ final class ReadSessions {
   /**
    * Returns the request's session. Empty if it is unknown, or the request is forged or replayed.
    */
-  Optional<AnnouncedTransfer> admit(ReadRequest request, String authorization) {
+  Optional<AnnouncedTransfer> admit(BlockReadRequest request, String authorization) {
     Session session = sessions.getIfPresent(request.sessionId());
     if (session == null
         || !MessageDigest.isEqual(

@@ -10,8 +10,8 @@ import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.attempt.StopPolicy;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.kms.KeyAuditContext;
-import io.sealift.agent.server.AnnouncedTransfers.AnnouncedTransfer;
-import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.server.PendingTransferRegistry.AnnouncedTransfer;
+import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.SealingWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
@@ -25,7 +25,7 @@ import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
-import io.sealift.blocks.transfer.LinkSpeed;
+import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.AccountId;
@@ -58,14 +58,15 @@ public final class UploadHandler {
   private static final int TASK_DIGITS = 24;
 
   private final UnfinishedSnapshots unfinished;
-  private final DeltaBases bases;
+  private final DeltaBaseProvider bases;
   private final PatchBufferPool pool;
 
   /** A mutex that lets one upload at a time use the buffer pool. Its own buffers are never used. */
   private final PatchBufferPool turns = new PatchBufferPool(0);
 
   /**
-   * One mutex per account, which lets only one of its uploads at a time queue for the shared patch buffers, so that no account crowds out another.
+   * One mutex per account, which lets only one of its uploads at a time queue for the shared patch
+   * buffers, so that no account crowds out another.
    */
   private final LoadingCache<AccountId, PatchBufferPool> accountTurns =
       Caffeine.newBuilder().weakValues().build(account -> new PatchBufferPool(0));
@@ -77,16 +78,18 @@ public final class UploadHandler {
   private final UploadQuotaReservations unreported = new UploadQuotaReservations();
 
   /** The measured speed of each import's upload. */
-  private final LoadingCache<CopyJobId, LinkSpeed> links =
-      Caffeine.newBuilder().maximumSize(MAX_LINKS).build(job -> new LinkSpeed());
+  private final LoadingCache<CopyJobId, LinkSpeedEstimator> links =
+      Caffeine.newBuilder().maximumSize(MAX_LINKS).build(job -> new LinkSpeedEstimator());
 
   /**
    * Creates the handler.
- * @param attempts the runner of the agent's tasks, which also tracks each upload as a running attempt
+   *
+   * @param attempts the runner of the agent's tasks, which also tracks each upload as a running
+   *     attempt
    */
   public UploadHandler(
       UnfinishedSnapshots unfinished,
-      DeltaBases bases,
+      DeltaBaseProvider bases,
       PatchBufferPool pool,
       AttemptRunner attempts) {
     this.unfinished = unfinished;
@@ -116,7 +119,10 @@ public final class UploadHandler {
     return new AttemptContext(dependencies, trace, head, attempt, StopPolicy.CANCEL_OR_PAUSE);
   }
 
-  /** Receives and stores one segment, reports it to the engine, and then sends the client the id of the attempt that wrote the segment's file. */
+  /**
+   * Receives and stores one segment, reports it to the engine, and then sends the client the id of
+   * the attempt that wrote the segment's file.
+   */
   void handle(
       AttemptContext context, AnnouncedTransfer transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException, ReportFailedException {
@@ -136,7 +142,8 @@ public final class UploadHandler {
                 context.rateLimiter().acquire(bytes, channel.whileWorking());
               });
       Upload upload = new Upload(context, transfer, ticket, channel, source, received);
-      // If the segment was uploaded before, compare hashes instead of writing a second file, because the quota counts only one file per segment.
+      // If the segment was uploaded before, compare hashes instead of writing a second file,
+      // because the quota counts only one file per segment.
       List<SegmentFileName> earlier = unfinished.store().files(ticket.snapshotId(), segment);
       SegmentReceipt receipt =
           earlier.isEmpty() ? seal(upload, target) : compare(upload, target, earlier.get(0));
@@ -225,7 +232,7 @@ public final class UploadHandler {
     TransferTicket.Upload ticket = upload.ticket();
     Optional<SnapshotId> base = transfer == TransferMode.FULL ? Optional.empty() : ticket.base();
     KeyAuditContext work = KeyAuditContext.of(ticket).in(upload.context().trace());
-    LinkSpeed link = links.get(ticket.head().jobId());
+    LinkSpeedEstimator link = links.get(ticket.head().jobId());
     UploadProgress progress = new UploadProgress(upload.context(), upload.channel());
     ChannelSegmentSource source = upload.source();
     try (DeltaBase older = bases.on(work).open(base, ticket.geometry());
@@ -236,7 +243,8 @@ public final class UploadHandler {
       receiver.take(older);
       if (receiver.wantsPatch(
           source, link, link.sendMode(transfer, upload.context().rateLimiter().bytesPerSecond()))) {
-        // Patching leaks nothing to the uploader, because a ticket names only an older version that the uploader may read anyway.
+        // Patching leaks nothing to the uploader, because a ticket names only an older version that
+        // the uploader may read anyway.
         source.patch(
             receiver,
             older,

@@ -49,7 +49,8 @@ final class UploadProgress implements StopSignal {
   }
 
   /**
-   * Returns a source of patch buffers that queues fairly: first behind the account's other uploads, then behind all uploads, and then for the shared pool.
+   * Returns a source of patch buffers that queues fairly: first behind the account's other uploads,
+   * then behind all uploads, and then for the shared pool.
    */
   PatchBuffers.Lender lender(
       PatchBufferPool accountTurns, PatchBufferPool turns, PatchBufferPool pool) {

@@ -8,8 +8,8 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.JsonErrorMessages;
-import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.SiteImage;
@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One of the pages into which a site's view is split, with its image entries parsed for fast lookups. */
+/**
+ * One of the pages into which a site's view is split, with its image entries parsed for fast
+ * lookups.
+ */
 record IndexedViewPage(ViewPage page, List<Entry> images) {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(IndexedViewPage.class);
@@ -74,7 +77,8 @@ record IndexedViewPage(ViewPage page, List<Entry> images) {
   private static Entry entry(ImageWithReaders text) throws IOException {
     String json = text.image().text();
     try {
-      SiteImage site = PeerJson.read(json.getBytes(StandardCharsets.UTF_8), SiteImage.class);
+      SiteImage site =
+          ForwardCompatibleJson.read(json.getBytes(StandardCharsets.UTF_8), SiteImage.class);
       ImageJson image = site.image();
       return new Entry(
           text,
@@ -105,7 +109,10 @@ record IndexedViewPage(ViewPage page, List<Entry> images) {
     return Stream.concat(Stream.of(own), replaced.stream()).toList();
   }
 
-  /** The fields that an image entry has in every release, which can be read even if a newer release wrote the entry. */
+  /**
+   * The fields that an image entry has in every release, which can be read even if a newer release
+   * wrote the entry.
+   */
   private record StableEntryFields(StableImageFields image, List<ImageId> replaces) {}
 
   private record StableImageFields(

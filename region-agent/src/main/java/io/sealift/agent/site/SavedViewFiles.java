@@ -3,8 +3,8 @@ package io.sealift.agent.site;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealedMessage;
-import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.GeneratedDataKey;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.AccountId;
@@ -34,9 +34,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The files in which an agent saves its site's view across restarts (see {@code docs/reference/formats.md}). They are encrypted under
- * the region's key ring, so a writer of the store cannot plant an access key. Each page has its own
- * file, so a change writes little. Used by one thread at a time.
+ * The files in which an agent saves its site's view across restarts (see {@code
+ * docs/reference/formats.md}). They are encrypted under the region's key ring, so a writer of the
+ * store cannot plant an access key. Each page has its own file, so a change writes little. Used by
+ * one thread at a time.
  */
 final class SavedViewFiles implements AutoCloseable {
 
@@ -87,7 +88,8 @@ final class SavedViewFiles implements AutoCloseable {
   /** Creates an empty saved state in the directory, and deletes any earlier one. */
   static SavedViewFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
-    // Never follow a symbolic link here: an attacker who can write to the store could point it at the key ring's directory.
+    // Never follow a symbolic link here: an attacker who can write to the store could point it at
+    // the key ring's directory.
     if (Files.isSymbolicLink(directory)) {
       Files.delete(directory);
     }
@@ -105,13 +107,15 @@ final class SavedViewFiles implements AutoCloseable {
 
   private static StateKey newKey(KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException {
-    try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
+    try (GeneratedDataKey pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
       return new StateKey(ringId, pair.wrapped());
     }
   }
 
   /**
-   * Looks for a saved view's data key under another agent id in this store, to reuse it. Hosts recognize an agent by a signing key derived from that key, so they still trust a machine that has rejoined under a new id.
+   * Looks for a saved view's data key under another agent id in this store, to reuse it. Hosts
+   * recognize an agent by a signing key derived from that key, so they still trust a machine that
+   * has rejoined under a new id.
    */
   private static Optional<StateKey> earlierKey(
       Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
@@ -161,7 +165,10 @@ final class SavedViewFiles implements AutoCloseable {
     return Optional.of(new SiteView(head, pages));
   }
 
-  /** Saves the view. The file that lists the view's pages is written after the page files, so a power cut leaves either the old view or the new one. */
+  /**
+   * Saves the view. The file that lists the view's pages is written after the page files, so a
+   * power cut leaves either the old view or the new one.
+   */
   void save(SiteView view) throws IOException {
     Set<String> names = new HashSet<>();
     for (IndexedViewPage each : view.pages().values()) {
@@ -189,7 +196,8 @@ final class SavedViewFiles implements AutoCloseable {
     return PAGE + number + "-" + Hashes.sha256Hex(id.getBytes(StandardCharsets.UTF_8));
   }
 
-  // Encrypts and writes a file. Its name is part of the authenticated data, so an attacker cannot swap files.
+  // Encrypts and writes a file. Its name is part of the authenticated data, so an attacker cannot
+  // swap files.
   private void write(String name, byte[] plain) throws IOException {
     AtomicFile.writePrivate(
         directory.resolve(name), SealedMessage.seal(key, name, Salts.generate(), plain));

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Assembles complete views from Kafka messages: {@link ViewPage}s with the content, and a {@link ViewHead} that lists the pages. Not thread-safe. */
+/**
+ * Assembles complete views from Kafka messages: {@link ViewPage}s with the content, and a {@link
+ * ViewHead} that lists the pages. Not thread-safe.
+ */
 final class ViewAssembler {
 
   private final Map<Integer, IndexedViewPage> received = new HashMap<>();
@@ -45,7 +48,10 @@ final class ViewAssembler {
     }
   }
 
-  /** Builds the view that the last received {@link ViewHead} describes, unless a page is missing or the current view is newer. Returns the newest complete view. */
+  /**
+   * Builds the view that the last received {@link ViewHead} describes, unless a page is missing or
+   * the current view is newer. Returns the newest complete view.
+   */
   Optional<SiteView> assemble() {
     waiting
         .filter(head -> view.filter(own -> head.isOlderThan(own.head())).isEmpty())

@@ -18,13 +18,13 @@ final class ViewListener implements RecordHandler {
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.lenient(ViewMessage.class);
   private final ViewAssembler assembler = new ViewAssembler();
-  private final HostAccess access;
+  private final HostAuthorizer access;
   private final Runnable report;
   private boolean isCaughtUp;
   volatile Consumer<ViewMessage> observer = message -> {};
 
   /** {@code report} runs after each new view. It must not wait. */
-  ViewListener(HostAccess access, Runnable report) {
+  ViewListener(HostAuthorizer access, Runnable report) {
     this.access = access;
     this.report = report;
   }
@@ -44,7 +44,8 @@ final class ViewListener implements RecordHandler {
       e.newer().ifPresent(why -> assembler.addNewer(String.valueOf(record.key()), why));
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }
-    // Apply a view only after reading the topic to its end, because earlier records may describe a stale view that compaction has not removed yet.
+    // Apply a view only after reading the topic to its end, because earlier records may describe a
+    // stale view that compaction has not removed yet.
     if (isCaughtUp) {
       apply();
     }

@@ -22,7 +22,7 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.security.signature.Hashes;
 import java.util.HashSet;
@@ -299,7 +299,8 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * Opens a snapshot that must be as the journal describes it. The manifest's hash is compared
    * first, because an altered manifest may name a key that does not exist.
    */
-  public OpenedSnapshot open(SnapshotCheck expected) throws StoreException, KmsException {
+  public OpenedSnapshot open(SnapshotVerificationRange expected)
+      throws StoreException, KmsException {
     SnapshotId snapshot = expected.snapshotId();
     byte[] file = manifestFile(snapshot);
     if (!Hashes.sha256Hex(file).equals(expected.manifestDigest())) {

@@ -25,11 +25,15 @@ public final class ManifestCache {
 
   private final Cache<SnapshotId, Entry> entries = limited(Entry::manifest).build();
 
-  /** Returns a cache builder for values that each hold a manifest. It limits the total number of segments, and expires unused entries after a minute. */
+  /**
+   * Returns a cache builder for values that each hold a manifest. It limits the total number of
+   * segments, and expires unused entries after a minute.
+   */
   public static <V> Caffeine<SnapshotId, V> limited(Function<V, Manifest> manifest) {
     return Caffeine.newBuilder()
         .executor(Runnable::run)
-        // Expire unused entries, or Caffeine's frequency-based eviction could keep a finished copy's manifest instead of a new one.
+        // Expire unused entries, or Caffeine's frequency-based eviction could keep a finished
+        // copy's manifest instead of a new one.
         .expireAfterAccess(Duration.ofMinutes(1))
         .maximumWeight(MAX_SEGMENTS)
         .weigher((snapshot, value) -> 1 + manifest.apply(value).segments().size());

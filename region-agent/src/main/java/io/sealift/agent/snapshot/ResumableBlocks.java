@@ -7,7 +7,7 @@ import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.LocalBlocks;
+import io.sealift.blocks.disk.LocalBlockSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The blocks that an interrupted attempt has written with a {@link SealingWriter}. It does not
  * matter how they came: from which agent, and whole or from a patch. Confined to one thread.
  */
-final class ResumableBlocks implements LocalBlocks, AutoCloseable {
+final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ResumableBlocks.class);
 
   private final FileChannel file;
@@ -29,7 +29,10 @@ final class ResumableBlocks implements LocalBlocks, AutoCloseable {
   private final PartialSegmentHead head;
   private final byte[] sealed;
 
-  /** Reads the block table of an interrupted attempt's file, and fails if the attempt wrote nothing. The caller must close the file. */
+  /**
+   * Reads the block table of an interrupted attempt's file, and fails if the attempt wrote nothing.
+   * The caller must close the file.
+   */
   ResumableBlocks(FileChannel file, DataKey dataKey, SealContext content, BlockSet blocks)
       throws IOException {
     this.file = file;

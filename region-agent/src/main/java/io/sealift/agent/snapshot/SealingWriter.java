@@ -22,10 +22,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * attempts never use the same nonce under the same key. Used by one thread at a time.
  *
  * <p>Frames are stored in order and without gaps, but blocks arrive in any order, and the position
- * of a frame depends on the lengths of all frames before it. So an out-of-order frame is first written at the offset that it would have without compression. It moves forward when those before it have arrived.
+ * of a frame depends on the lengths of all frames before it. So an out-of-order frame is first
+ * written at the offset that it would have without compression. It moves forward when those before
+ * it have arrived.
  *
- * <p>Each frame gets a {@linkplain PartialSegmentHead recovery record}, so that {@link ResumableBlocks} can
- * read the file after an interruption.
+ * <p>Each frame gets a {@linkplain PartialSegmentHead recovery record}, so that {@link
+ * ResumableBlocks} can read the file after an interruption.
  */
 public final class SealingWriter implements SegmentWriter, AutoCloseable {
   /**
@@ -122,7 +124,10 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     return received;
   }
 
-  /** Compresses the block if that is enabled and helps, encrypts it into the buffer {@link #cipher}, and returns the length of the frame. */
+  /**
+   * Compresses the block if that is enabled and helps, encrypts it into the buffer {@link #cipher},
+   * and returns the length of the frame.
+   */
   private int seal(CheckedBlock block) {
     byte[] frame = block.plain();
     int length = block.length();
@@ -159,7 +164,10 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     return waitingPlace(headLength, index, cipher.length);
   }
 
-  /** Returns the temporary file offset of a frame that has arrived out of order. {@code index} is the block's index among the segment's non-zero blocks. */
+  /**
+   * Returns the temporary file offset of a frame that has arrived out of order. {@code index} is
+   * the block's index among the segment's non-zero blocks.
+   */
   static long waitingPlace(int headLength, int index, int blockBytes) {
     return headLength + (long) index * blockBytes;
   }

@@ -96,7 +96,8 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   }
 
   /**
-   * Resumes a segment: passes the blocks that interrupted attempts have left to the receiver, and adds the bytes that those attempts downloaded to the writer's traffic counter.
+   * Resumes a segment: passes the blocks that interrupted attempts have left to the receiver, and
+   * adds the bytes that those attempts downloaded to the writer's traffic counter.
    *
    * @throws FailureException if the work is stopped or the writer fails, for example with {@code
    *     NO_SPACE}; an unreadable file of an earlier attempt is no failure
@@ -111,7 +112,8 @@ public final class UnfinishedSnapshot implements AutoCloseable {
           ResumableBlocks kept = new ResumableBlocks(file, dataKey, content, blocks)) {
         writer.received().accumulateAndGet(ownBytes + kept.receivedBytes(), Math::max);
         twice = store.cache().borrowReserve(kept.frameBytes());
-        // Reuse the earlier attempt's blocks only if the disk has room to copy them into the new file. Otherwise they are transferred again.
+        // Reuse the earlier attempt's blocks only if the disk has room to copy them into the new
+        // file. Otherwise they are transferred again.
         if (twice.isPresent()) {
           receiver.take(kept);
           writer.flush();

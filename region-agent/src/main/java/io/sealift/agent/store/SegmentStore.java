@@ -3,7 +3,7 @@ package io.sealift.agent.store;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
 import java.time.Duration;
@@ -51,7 +51,8 @@ public interface SegmentStore {
   }
 
   /**
-   * Throws if {@code problem} means that the whole store is unavailable. Returns normally if it concerns only one file.
+   * Throws if {@code problem} means that the whole store is unavailable. Returns normally if it
+   * concerns only one file.
    *
    * @throws StoreException if the problem is an outage, or an error of a disk that takes no writes
    *     either
@@ -59,7 +60,8 @@ public interface SegmentStore {
   void requireWorking(StoreException problem) throws StoreException;
 
   /**
-   * Checks the store's health. One thread calls it every two seconds. Returns false if the agent has lost its store.
+   * Checks the store's health. One thread calls it every two seconds. Returns false if the agent
+   * has lost its store.
    *
    * @throws StoreException as {@link #isMounted} does
    */
@@ -73,14 +75,15 @@ public interface SegmentStore {
   }
 
   /** Why the store's server took reads but no writes at its last check. Never waits. */
-  default Optional<WriteRefusal> writeRefusal() {
+  default Optional<WriteFailureCause> writeRefusal() {
     return Optional.empty();
   }
 
   /**
-   * Detects reads that hang. A store with read timeouts need not implement this. Call it once a second; it never waits.
-   * While such a read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
-   * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
+   * Detects reads that hang. A store with read timeouts need not implement this. Call it once a
+   * second; it never waits. While such a read lasts, reads of the snapshot's manifest or segments
+   * fail at once: with {@code SOURCE_CORRUPT} if the store works, and otherwise, if there are
+   * several, with {@code STALLED}.
    *
    * @param limit after which an attempt is given up, at least 2 s. A read that hangs for half of
    *     this time counts as damage
@@ -89,15 +92,19 @@ public interface SegmentStore {
   default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
 
   /**
-   * Tests the store with a write, which blocks if the disk hangs. A store with write timeouts need not implement this.
+   * Tests the store with a write, which blocks if the disk hangs. A store with write timeouts need
+   * not implement this.
    *
    * @throws StoreException with {@code STALLED} if the write fails for another reason than a full
    *     disk
    */
   default void requireWrites() throws StoreException {}
 
-  /** Returns the store's garbage collection, which deletes unreferenced segment files. One thread may run it repeatedly. Errors are logged, not thrown. */
-  Runnable sweeper(SweepRules rules);
+  /**
+   * Returns the store's garbage collection, which deletes unreferenced segment files. One thread
+   * may run it repeatedly. Errors are logged, not thrown.
+   */
+  Runnable sweeper(OrphanFilePolicy rules);
 
   /**
    * Returns the store's free and total space.
@@ -156,7 +163,8 @@ public interface SegmentStore {
   }
 
   /**
-   * Opens a segment file to serve one of several byte ranges that another region fetches. The bytes may come from a local cache, so do not use this to check the store for damage.
+   * Opens a segment file to serve one of several byte ranges that another region fetches. The bytes
+   * may come from a local cache, so do not use this to check the store for damage.
    *
    * @param fileBytes the expected length of the whole file
    * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
@@ -216,7 +224,8 @@ public interface SegmentStore {
   }
 
   /**
-   * Deletes all segment files of a committed snapshot except {@code files}, including the partial files of killed attempts.
+   * Deletes all segment files of a committed snapshot except {@code files}, including the partial
+   * files of killed attempts.
    *
    * @throws StoreException if a file cannot be deleted: with {@code STORE_UNAVAILABLE} for a
    *     bucket, and usually {@code STORE_FAILED} for a directory

@@ -3,7 +3,7 @@ package io.sealift.agent.store;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.runtime.schedule.RetryLoop;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
@@ -48,8 +48,8 @@ public final class StoreException extends FailureException {
    * this place.
    */
   public static StoreException of(String what, String place, IOException cause) {
-    Optional<WriteRefusal> refusal = WriteRefusal.ofDisk(cause);
-    if (refusal.equals(Optional.of(WriteRefusal.READ_ONLY))) {
+    Optional<WriteFailureCause> refusal = WriteFailureCause.ofDisk(cause);
+    if (refusal.equals(Optional.of(WriteFailureCause.READ_ONLY))) {
       return new StoreException(
           FailureCode.STORE_UNAVAILABLE,
           "cannot %s: the disk of %s is read-only".formatted(what, place),

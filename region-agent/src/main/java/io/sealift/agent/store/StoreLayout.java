@@ -62,7 +62,10 @@ public final class StoreLayout {
     return SEGMENT.matcher(name).matches();
   }
 
-  /** Whether this is the name of a segment file that is not in {@code named}, the files that the manifest references. */
+  /**
+   * Whether this is the name of a segment file that is not in {@code named}, the files that the
+   * manifest references.
+   */
   public static boolean isStray(String name, Set<SegmentFileName> named) {
     return isOfAttempt(name) && segment(name).filter(named::contains).isEmpty();
   }

@@ -21,7 +21,8 @@ public interface StoreLocation extends AutoCloseable {
   void check(AgentId agentId) throws StoreException;
 
   /**
-   * Returns whether the store can be opened for reading although {@link #check} has failed. That is so if the store exists and only refuses writes.
+   * Returns whether the store can be opened for reading although {@link #check} has failed. That is
+   * so if the store exists and only refuses writes.
    *
    * @throws StoreException if the store cannot be read either
    */
@@ -34,7 +35,7 @@ public interface StoreLocation extends AutoCloseable {
    *     unsupported format
    */
   default Optional<StoreIdentity> identity() throws StoreException {
-    return StoreMarker.find(this);
+    return StoreIdentityFile.find(this);
   }
 
   /**
@@ -51,7 +52,7 @@ public interface StoreLocation extends AutoCloseable {
    *
    * @throws StoreException with {@code STORE_UNAVAILABLE} if an outage prevents the test
    */
-  Optional<SharedFiles> sharedFiles() throws StoreException;
+  Optional<ConditionalFileStorage> sharedFiles() throws StoreException;
 
   /**
    * Opens the store. Its writes leave {@code reserveBytes} free on the local disk.
@@ -81,7 +82,8 @@ public interface StoreLocation extends AutoCloseable {
   List<String> manifests() throws StoreException;
 
   /**
-   * Creates the store's identity file {@code store.json} durably, unless another agent has already created it.
+   * Creates the store's identity file {@code store.json} durably, unless another agent has already
+   * created it.
    *
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage
@@ -89,7 +91,8 @@ public interface StoreLocation extends AutoCloseable {
   void createMarker(byte[] content) throws StoreException;
 
   /**
-   * Atomically replaces the store's identity file {@code store.json}. Several agents may do this at once.
+   * Atomically replaces the store's identity file {@code store.json}. Several agents may do this at
+   * once.
    *
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage

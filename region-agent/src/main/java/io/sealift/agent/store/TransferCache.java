@@ -39,7 +39,10 @@ public final class TransferCache {
   /** Cached patches may use at most the disk's size divided by this number. */
   private static final int DISK_PARTS = 10;
 
-  /** The free space above the disk's reserve that a segment writer tries to keep by evicting patches: two segments of the usual size. */
+  /**
+   * The free space above the disk's reserve that a segment writer tries to keep by evicting
+   * patches: two segments of the usual size.
+   */
   private static final long WRITER_BYTES = 128L << 20;
 
   /**
@@ -63,7 +66,10 @@ public final class TransferCache {
       return String.valueOf(path.getFileName());
     }
 
-    /** Returns the snapshot ids in the file's name. The file is useless once one of these snapshots is deleted. */
+    /**
+     * Returns the snapshot ids in the file's name. The file is useless once one of these snapshots
+     * is deleted.
+     */
     Stream<SnapshotId> snapshots() {
       return Arrays.stream(name().split("\\."))
           .flatMap(word -> StoreLayout.snapshot(word).stream());
@@ -73,7 +79,10 @@ public final class TransferCache {
   private final Path directory;
   private final DiskReserve disk;
 
-  /** The bytes that attempts are now copying out of interrupted attempts' files. They occupy the disk twice until the old files are deleted. */
+  /**
+   * The bytes that attempts are now copying out of interrupted attempts' files. They occupy the
+   * disk twice until the old files are deleted.
+   */
   private final AtomicLong doubled = new AtomicLong();
 
   /** Does not create the cache's directory yet, because a store may be read-only. */
@@ -90,7 +99,8 @@ public final class TransferCache {
 
   /** Returns the name for the file of a new attempt. It stays until the segment is reported. */
   public Path newPart(SnapshotId snapshot, SegmentFileName file) throws IOException {
-    // Evict empty partial files first. Each attempt during an outage leaves one, and they must not push out files that hold blocks.
+    // Evict empty partial files first. Each attempt during an outage leaves one, and they must not
+    // push out files that hold blocks.
     List<Entry> parts =
         entries(PART).stream().sorted(Comparator.comparing(part -> part.bytes() > 0)).toList();
     parts
@@ -167,7 +177,8 @@ public final class TransferCache {
   }
 
   /**
-   * Evicts cached files if the disk is nearly full, so that a segment writer can continue. Throws if only the disk's reserved space is left.
+   * Evicts cached files if the disk is nearly full, so that a segment writer can continue. Throws
+   * if only the disk's reserved space is left.
    */
   public void requireRoom() throws IOException {
     if (freeBytes() < WRITER_BYTES) {
@@ -181,8 +192,9 @@ public final class TransferCache {
   }
 
   /**
-   * Lets writers use this much of the disk's reserved space while an attempt copies blocks out of an interrupted attempt's file. Otherwise an image that just fits would fail when it is resumed. Returns the action that ends this allowance. Empty if even
-   * the reserve is too small.
+   * Lets writers use this much of the disk's reserved space while an attempt copies blocks out of
+   * an interrupted attempt's file. Otherwise an image that just fits would fail when it is resumed.
+   * Returns the action that ends this allowance. Empty if even the reserve is too small.
    */
   public Optional<Runnable> borrowReserve(long bytes) throws IOException {
     if (disk.allFreeBytes() < doubled.get() + bytes) {
@@ -192,7 +204,10 @@ public final class TransferCache {
     return Optional.of(() -> doubled.addAndGet(-bytes));
   }
 
-  /** Maps a partial segment file in the cache to the name that the same attempt's file has in the store. */
+  /**
+   * Maps a partial segment file in the cache to the name that the same attempt's file has in the
+   * store.
+   */
   public static SegmentFileName attemptOf(Path part, int segment) {
     String name = String.valueOf(part.getFileName());
     return new SegmentFileName(segment, new AttemptId(name.substring(name.lastIndexOf('.') + 1)));
@@ -208,7 +223,8 @@ public final class TransferCache {
   /** Deletes the files of snapshots that other agents have deleted, and those above the limit. */
   public void sweep(SegmentStore store, Instant now) {
     try {
-      // List the cache before the snapshots, or a new snapshot's file could be mistaken for a leftover of a deleted snapshot.
+      // List the cache before the snapshots, or a new snapshot's file could be mistaken for a
+      // leftover of a deleted snapshot.
       List<Entry> all = entries("");
       if (!all.isEmpty()) {
         sweep(all, Set.copyOf(store.snapshots()), now);

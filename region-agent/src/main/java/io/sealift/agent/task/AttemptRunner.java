@@ -73,7 +73,8 @@ public record AttemptRunner(
         : StopPolicy.NEVER;
   }
 
-  // Catches everything, so that a bug in one attempt is reported as a failure of that attempt, and the worker thread survives.
+  // Catches everything, so that a bug in one attempt is reported as a failure of that attempt, and
+  // the worker thread survives.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private AttemptReport attempt(AttemptContext context, TaskMessage task)
       throws ReportFailedException {

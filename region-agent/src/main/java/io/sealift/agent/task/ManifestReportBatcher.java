@@ -3,7 +3,7 @@ package io.sealift.agent.task;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.ReportMessage.ManifestPage;
@@ -25,7 +25,7 @@ final class ManifestReportBatcher {
 
   private final AttemptContext context;
   private final List<KeyDescription> keys = new ArrayList<>();
-  private final List<FoundSnapshot> snapshots = new ArrayList<>();
+  private final List<DiscoveredSnapshot> snapshots = new ArrayList<>();
   private final List<ManifestProblem> problems = new ArrayList<>();
 
   private Optional<SnapshotId> sent;
@@ -50,7 +50,7 @@ final class ManifestReportBatcher {
     added(problem.snapshotId());
   }
 
-  void add(FoundSnapshot found) throws ReportFailedException {
+  void add(DiscoveredSnapshot found) throws ReportFailedException {
     snapshots.add(found);
     added(found.snapshotId());
   }

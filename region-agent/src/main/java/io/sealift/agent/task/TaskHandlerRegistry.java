@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** The kinds of tasks that an agent knows. Filled once, then safe for use by many threads. */
-public final class TaskHandlerRegistry implements Task<TaskMessage> {
-  private final Map<Class<?>, Task<TaskMessage>> kinds = new HashMap<>();
+public final class TaskHandlerRegistry implements TaskHandler<TaskMessage> {
+  private final Map<Class<?>, TaskHandler<TaskMessage>> kinds = new HashMap<>();
 
   /**
    * Adds a kind of task.
@@ -22,7 +22,7 @@ public final class TaskHandlerRegistry implements Task<TaskMessage> {
    * @param work creates the handler for one attempt, from the audit context for its use of keys
    */
   public <T extends TaskMessage> TaskHandlerRegistry with(
-      Class<T> kind, Function<KeyAuditContext, Task<T>> work) {
+      Class<T> kind, Function<KeyAuditContext, TaskHandler<T>> work) {
     kinds.put(
         kind,
         (context, task) ->

@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
 import io.sealift.model.IdFormat;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
  */
 public record AgentAuthenticator(
     AgentRegistry agents, TicketVerifier tickets, InstantSource clock) {
-  // How far in the future a signature's expiry may be. Signatures last a minute; the rest allows for agents that learn the coordinators' time late.
+  // How far in the future a signature's expiry may be. Signatures last a minute; the rest allows
+  // for agents that learn the coordinators' time late.
   private static final long MAX_VALID_SECONDS = 300;
   private static final Pattern FORM =
       Pattern.compile("(" + IdFormat.NAME + ")\\.(\\d{1,12})\\.([A-Za-z0-9_-]{1,128})");
@@ -38,7 +39,7 @@ public record AgentAuthenticator(
     if (!matcher.matches()) {
       throw new TicketRefusedException("agent signature is missing or malformed");
     }
-    AgentName caller = new AgentName(region, new AgentId(matcher.group(1)));
+    QualifiedAgentId caller = new QualifiedAgentId(region, new AgentId(matcher.group(1)));
     long expires = Long.parseLong(matcher.group(2));
     long now = tickets.timeOf(call.ticket()).getEpochSecond();
     if (expires < now || expires > now + MAX_VALID_SECONDS) {
@@ -56,7 +57,7 @@ public record AgentAuthenticator(
    * Returns the registration of an agent that was last seen within the maximum lifetime of a
    * ticket. So the key of an agent that stopped without deregistering is not accepted forever.
    */
-  private AgentRegistered registered(AgentName caller) throws TicketRefusedException {
+  private AgentRegistered registered(QualifiedAgentId caller) throws TicketRefusedException {
     AgentRegistry.LastRegistration heard =
         agents
             .find(caller)

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.http.BlockConnection;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pulls sealed segments and patches from other agents' block ports, and reuses connections. Safe
- * for use by many threads. Each {@link SegmentBody} is confined to one thread.
+ * for use by many threads. Each {@link SegmentResponseBody} is confined to one thread.
  */
 public final class BlockClient implements AutoCloseable {
   private static final int MAX_IDLE_PER_ENDPOINT = 32;
@@ -38,12 +38,15 @@ public final class BlockClient implements AutoCloseable {
   /**
    * The parts of a file to pull.
    *
-   * @param path from {@link BlockPath}
+   * @param path from {@link BlockPortUrlPath}
    * @param ranges 1 to {@link #MAX_RANGES}, in ascending order. They are requested together, so
    *     that a high-latency link does not idle between them
    */
   public record RangeRequest(String path, List<ByteRange> ranges, String ticket) {
-    /** The maximum number of pipelined range requests. They all fit into the socket's buffer, so they can be sent before the first response is read. */
+    /**
+     * The maximum number of pipelined range requests. They all fit into the socket's buffer, so
+     * they can be sent before the first response is read.
+     */
     public static final int MAX_RANGES = 8;
 
     public RangeRequest {
@@ -89,7 +92,7 @@ public final class BlockClient implements AutoCloseable {
    *     {@code UNSUPPORTED}, {@code NEEDS_UPGRADE}, {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  public SegmentBody pull(AgentRegistered source, RangeRequest pull, StopSignal stop)
+  public SegmentResponseBody pull(AgentRegistered source, RangeRequest pull, StopSignal stop)
       throws FailureException {
     SignedCall request = new SignedCall("GET", pull.path(), pull.ticket());
     BlockPortRequest call = new BlockPortRequest(source, request, signer.header(request));
@@ -100,7 +103,7 @@ public final class BlockClient implements AutoCloseable {
           ranges.stream().map(range -> call.head(range.toString())).collect(Collectors.joining()),
           stop,
           connection ->
-              new SegmentBody(
+              new SegmentResponseBody(
                   this,
                   connection,
                   call,
@@ -108,7 +111,7 @@ public final class BlockClient implements AutoCloseable {
                   call.readPart(connection, ranges.get(0), stop),
                   stop));
     } catch (FailureException e) {
-      if (SourceAgents.retryMayHelp(e.code())) {
+      if (SourceAgentSelector.retryMayHelp(e.code())) {
         proved.invalidate(source);
       }
       throw e;
@@ -130,7 +133,8 @@ public final class BlockClient implements AutoCloseable {
   }
 
   /**
-   * Returns a dialer for the agent's block port, at the first of its addresses where the control port presents the agent's TLS certificate. Sends no request.
+   * Returns a dialer for the agent's block port, at the first of its addresses where the control
+   * port presents the agent's TLS certificate. Sends no request.
    *
    * @param timeout for each answer in the handshake
    * @throws IOException if no address completes a TLS handshake with the agent's certificate
@@ -138,7 +142,7 @@ public final class BlockClient implements AutoCloseable {
   public static <E extends Exception> Dialer findBlockPort(
       AgentRegistered agent, Duration timeout, Dialer.CancellationCheck<E> wanted)
       throws IOException, E {
-    AgentPorts ports = AgentPorts.of(agent);
+    AgentDialers ports = AgentDialers.of(agent);
     SSLSocketFactory trust =
         LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
     try (DialedConnection control =
@@ -149,14 +153,17 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
-  /** Reads the headers of the first HTTP response on a connection, and returns a reader for the body. */
+  /**
+   * Reads the headers of the first HTTP response on a connection, and returns a reader for the
+   * body.
+   */
   @FunctionalInterface
   private interface ResponseReader {
-    SegmentBody on(BlockConnection connection) throws FailureException;
+    SegmentResponseBody on(BlockConnection connection) throws FailureException;
   }
 
-  private SegmentBody exchange(Dialer port, String heads, StopSignal stop, ResponseReader answer)
-      throws FailureException {
+  private SegmentResponseBody exchange(
+      Dialer port, String heads, StopSignal stop, ResponseReader answer) throws FailureException {
     @Nullable BlockConnection kept = takeIdle(port.endpoint());
     if (kept != null) {
       try {
@@ -171,13 +178,13 @@ public final class BlockClient implements AutoCloseable {
     return exchange(BlockConnection.open(port, timeouts, stop), heads, stop, answer);
   }
 
-  private static SegmentBody exchange(
+  private static SegmentResponseBody exchange(
       BlockConnection connection, String heads, StopSignal stop, ResponseReader answer)
       throws FailureException {
     boolean answered = false;
     try {
       connection.send(heads, stop);
-      SegmentBody body = answer.on(connection);
+      SegmentResponseBody body = answer.on(connection);
       answered = true;
       return body;
     } finally {

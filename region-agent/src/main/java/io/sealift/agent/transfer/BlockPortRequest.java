@@ -18,7 +18,10 @@ import java.nio.charset.StandardCharsets;
  * @param signature the value of {@link SignedCall#HEADER}
  */
 record BlockPortRequest(AgentRegistered source, SignedCall call, String signature) {
-  /** Returns the HTTP request line and headers, with {@code range} as the value of the {@code Range} header. */
+  /**
+   * Returns the HTTP request line and headers, with {@code range} as the value of the {@code Range}
+   * header.
+   */
   String head(String range) {
     return BlockConnection.head(
         "GET",
@@ -32,7 +35,10 @@ record BlockPortRequest(AgentRegistered source, SignedCall call, String signatur
         range);
   }
 
-  /** Reads and validates the HTTP response headers for this range. Returns the length of the whole file. */
+  /**
+   * Reads and validates the HTTP response headers for this range. Returns the length of the whole
+   * file.
+   */
   long readPart(BlockConnection connection, ByteRange range, StopSignal stop)
       throws FailureException {
     ResponseHead response = connection.readHead(stop);

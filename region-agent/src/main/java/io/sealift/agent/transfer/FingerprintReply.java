@@ -26,7 +26,10 @@ public record FingerprintReply(byte[] secret, byte[] questionHash, byte[] answer
 
   private static final int HASH_BYTES = 32;
 
-  /** The maximum size of the fingerprint data in one reply, so that the reply fits the control port's limit for request bodies. */
+  /**
+   * The maximum size of the fingerprint data in one reply, so that the reply fits the control
+   * port's limit for request bodies.
+   */
   public static final int MAX_ANSWER_BYTES = (96 << 10) - 2 * HASH_BYTES;
 
   public static FingerprintReply to(byte[] question, byte[] answer, byte[] secret) {

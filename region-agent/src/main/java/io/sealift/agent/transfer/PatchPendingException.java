@@ -4,7 +4,10 @@ import io.sealift.blocks.patch.FingerprintExchange;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 
-/** The source has no patch for the segment yet, but will make one. A client throws this only after verifying the source's signature on the response. */
+/**
+ * The source has no patch for the segment yet, but will make one. A client throws this only after
+ * verifying the source's signature on the response.
+ */
 public final class PatchPendingException extends FailureException {
   /** The HTTP status of a source that is making the patch. */
   public static final int MAKING = 425;

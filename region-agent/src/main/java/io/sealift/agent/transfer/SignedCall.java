@@ -8,7 +8,9 @@ public record SignedCall(String method, String path, String ticket) {
   /** Header with the signature: {@code <agentId>.<expiry, epoch seconds>.<signature>}. */
   public static final String HEADER = "Sealift-Agent";
 
-  /** The HTTP header of an error response that holds the source's signature over {@link #refusal}. */
+  /**
+   * The HTTP header of an error response that holds the source's signature over {@link #refusal}.
+   */
   public static final String REFUSAL_HEADER = "Sealift-Refusal";
 
   static final int MAX_REASON_CHARS = 256;

@@ -7,7 +7,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.security.signature.Hashes;
 import io.sealift.security.ticket.TicketRefusedException;
 import io.sealift.security.ticket.TicketVerifier;
@@ -46,7 +46,8 @@ public record TicketAuthorizer(
   }
 
   /**
-   * Parses a JSON request body, after checking that it has the SHA-256 hash that the request's ticket names.
+   * Parses a JSON request body, after checking that it has the SHA-256 hash that the request's
+   * ticket names.
    *
    * @throws HttpRefusalException with 401 for another hash, 400 for malformed JSON, or {@link
    *     NewerReleaseException#HTTP_STATUS} if the body needs a newer release
@@ -56,7 +57,7 @@ public record TicketAuthorizer(
       throw new HttpRefusalException(401, "ticket is for something else");
     }
     try {
-      return PeerJson.read(body, type);
+      return ForwardCompatibleJson.read(body, type);
     } catch (NewerReleaseException e) {
       throw new HttpRefusalException(
           NewerReleaseException.HTTP_STATUS, "the request " + e.getMessage());

@@ -3,14 +3,14 @@ package io.sealift.agent.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
-import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
-import io.sealift.protocol.message.AwayPeriod;
-import io.sealift.protocol.message.AwayPeriod.Cause;
 import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.OfflinePeriod;
+import io.sealift.protocol.message.OfflinePeriod.Cause;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
@@ -32,7 +32,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   @TempDir Path work;
   private final List<SiteDiagnosed> sent = new ArrayList<>();
   private Instant now = Instant.parse("2026-03-01T12:00:00Z");
-  private RecentLog log = new RecentLog();
+  private RecentLogBuffer log = new RecentLogBuffer();
   private boolean isCutOff;
   private boolean isFull;
   private boolean hasFault = true;
@@ -68,13 +68,13 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
 
   @BeforeEach
   void start() {
-    log = new RecentLog();
+    log = new RecentLogBuffer();
     notebook =
         new DiagnosticStateStore(
             Optional.of(work.resolve("notes")), log, SecretRedactor::new, () -> now);
     sender =
         new DiagnosisSender(
-            new AgentName(new RegionId("south"), new AgentId("agent-a")), this, notebook);
+            new QualifiedAgentId(new RegionId("south"), new AgentId("agent-a")), this, notebook);
   }
 
   private SiteDiagnosed after(int minutes) throws InterruptedException {
@@ -122,7 +122,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
     isCutOff = false;
     assertThat(after(30).absences())
         .containsExactly(
-            new AwayPeriod(
+            new OfflinePeriod(
                 Cause.LINK_DOWN, cut, now, Optional.of(new UntrustedText("unknown name"))));
   }
 
@@ -153,7 +153,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
     start();
     log.add("after");
     assertThat(after(0).absences())
-        .containsExactly(new AwayPeriod(cause, end, now, Optional.empty()));
+        .containsExactly(new OfflinePeriod(cause, end, now, Optional.empty()));
     assertThat(after(0).log())
         .extracting(UntrustedText::text)
         .containsExactly("before token=[hidden]", "after");
@@ -169,7 +169,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
       start();
     }
     assertThat(sent).hasSize(1);
-    assertThat(after(0).absences()).extracting(AwayPeriod::cause).containsExactly(Cause.FAILED);
+    assertThat(after(0).absences()).extracting(OfflinePeriod::cause).containsExactly(Cause.FAILED);
   }
 
   @Test

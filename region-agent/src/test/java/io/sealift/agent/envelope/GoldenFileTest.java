@@ -10,12 +10,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.TestDisk;
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
 import io.sealift.model.AttemptId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.CatalogText;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.security.cipher.AeadEngine;
 import java.io.IOException;
@@ -43,7 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class GoldenFileTest {
   private static final SealContext GOLDEN =
-      new SealContext(new SealId("c-golden"), new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096));
+      new SealContext(
+          new DataKeyId("c-golden"), new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096));
 
   /** Not compressed by the test, because releases of zstd give different frames. */
   private static final byte[] FRAME = HexFormat.of().parseHex("28b52ffd60000f03800061");
@@ -145,7 +146,8 @@ class GoldenFileTest {
         new WrappedKey(new KeyId("key-golden"), 1, "AAAA"),
         List.of(head.receipt(new AttemptId("a-golden"))),
         SealedField.of(disk.hashes(), key, new SnapshotId("s-golden"), counting(96, 32)),
-        SealedField.of(new CatalogText("{}"), key, new SnapshotId("s-golden"), counting(64, 32)));
+        SealedField.of(
+            new SerializedCatalogEntry("{}"), key, new SnapshotId("s-golden"), counting(64, 32)));
   }
 
   private static IndependentDecoder decoder(byte[] key, SealContext context) {

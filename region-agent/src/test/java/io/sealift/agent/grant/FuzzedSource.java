@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AgentId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureException;
-import io.sealift.model.SealId;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TextSanitizer;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
 /** The answers of a source's control port, for the fuzzer. */
 public final class FuzzedSource {
   private static final AgentId AGENT = new AgentId("agent-1");
-  private static final SealId SEAL = new SealId("c-1");
+  private static final DataKeyId SEAL = new DataKeyId("c-1");
   private static final GrantKeyPair KEYS = GrantKeyPair.generate();
 
   private FuzzedSource() {}
@@ -25,16 +25,16 @@ public final class FuzzedSource {
   }
 
   public static DataKey grant(String body) throws FailureException {
-    return SourceClient.open(KEYS, AGENT, body, "ticket", SEAL);
+    return SourceControlPortClient.open(KEYS, AGENT, body, "ticket", SEAL);
   }
 
   public static Optional<byte[]> question(String body) throws FailureException {
-    return SourceClient.question(body);
+    return SourceControlPortClient.question(body);
   }
 
   /** Returns the body as a refusal with a code. */
   public static FailureException refusal(String body) {
-    FailureException refusal = SourceClient.refused(AGENT, 422, body);
+    FailureException refusal = SourceControlPortClient.refused(AGENT, 422, body);
     assertThat(refusal.getMessage()).matches(TextSanitizer::isPrintable);
     return refusal;
   }

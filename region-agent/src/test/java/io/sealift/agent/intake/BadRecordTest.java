@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
@@ -54,11 +54,11 @@ class BadRecordTest {
       new DirectiveListener(
           new TicketVerifier(new MonotonicClock()),
           directives,
-          new StoreAdmission(SOUTH, STORE),
+          new StoreAcceptanceTracker(SOUTH, STORE),
           new KeyDirectiveTracker(new RegionId("south")),
           new CoordinatorTime(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
-  private final TaskReader tasks = new TaskReader(SOUTH, meters);
+  private final TaskRecordDecoder tasks = new TaskRecordDecoder(SOUTH, meters);
 
   static Stream<Arguments> values() {
     List<String> texts =

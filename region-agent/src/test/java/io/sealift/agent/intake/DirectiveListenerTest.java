@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -59,7 +59,8 @@ class DirectiveListenerTest {
       new DirectiveListener(
           tickets,
           directives,
-          new StoreAdmission(SOUTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
+          new StoreAcceptanceTracker(
+              SOUTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
           keys,
           new CoordinatorTime(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
@@ -140,7 +141,7 @@ class DirectiveListenerTest {
   void aKeyInARecreatedTopicIsNewEvenIfTheBrokersClockIsWrong() throws Exception {
     InstantSource clock = InstantSource.system();
     RecordHandler first =
-        new AddressListener(new AgentRegistry(), clock, new RecordAge(clock), listener);
+        new AgentRegistryUpdater(new AgentRegistry(), clock, new RecordAge(clock), listener);
     first.readingFrom(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 100L));
 
     first.recordsLost(Topics.DIRECTIVES);

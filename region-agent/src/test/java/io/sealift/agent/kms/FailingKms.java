@@ -37,8 +37,8 @@ final class FailingKms implements Kms {
   }
 
   @Override
-  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
-      throws KmsException {
+  public GeneratedDataKey generateDataKey(
+      KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
     return answering().generateDataKey(key, caller, context);
   }
 

@@ -67,7 +67,7 @@ public abstract class KmsContract extends KeyWrapperContract {
     Kms kms = kms();
     create(kms, KEY, OWNER);
 
-    try (DataKeyPair pair = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT);
+    try (GeneratedDataKey pair = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT);
         DataKey unwrapped = kms.unwrap(pair.wrapped(), CONTEXT)) {
       assertThat(bytesOf(unwrapped)).isEqualTo(bytesOf(pair.dataKey())).hasSize(32);
       assertThat(pair.wrapped().keyId()).isEqualTo(KEY);

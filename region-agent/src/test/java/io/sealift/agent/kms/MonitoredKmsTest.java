@@ -94,7 +94,7 @@ class MonitoredKmsTest extends KmsContract {
     lines.clear();
 
     Kms working = kms.on(WORK);
-    try (DataKeyPair pair = working.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
+    try (GeneratedDataKey pair = working.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
       working.unwrap(pair.wrapped(), CONTEXT).close();
     }
 

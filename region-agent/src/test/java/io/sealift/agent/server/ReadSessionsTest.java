@@ -2,7 +2,7 @@ package io.sealift.agent.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.blocks.transfer.ReadRequest;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -34,12 +34,12 @@ class ReadSessionsTest {
             Instant.EPOCH);
     sessions.add(
         "one",
-        new AnnouncedTransfers.AnnouncedTransfer(
+        new PendingTransferRegistry.AnnouncedTransfer(
             "", ticket, StopSignal.NONE, key, TransferMode.FULL, new Traces().begin()));
   }
 
-  private static ReadRequest request(long number) {
-    return new ReadRequest("one", number, 0, "80");
+  private static BlockReadRequest request(long number) {
+    return new BlockReadRequest("one", number, 0, "80");
   }
 
   private boolean admits(long number) {
@@ -58,9 +58,9 @@ class ReadSessionsTest {
     assertThat(
             List.of(
                 request(257),
-                new ReadRequest("one", 1, 1, "80"),
-                new ReadRequest("one", 1, 0, "40"),
-                new ReadRequest("two", 1, 0, "80")))
+                new BlockReadRequest("one", 1, 1, "80"),
+                new BlockReadRequest("one", 1, 0, "40"),
+                new BlockReadRequest("two", 1, 0, "80")))
         .allMatch(altered -> sessions.admit(altered, proof).isEmpty());
     assertThat(admits(1)).isTrue();
   }

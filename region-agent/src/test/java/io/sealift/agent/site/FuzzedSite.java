@@ -6,8 +6,8 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.security.ticket.CoordinatorTime;
@@ -26,13 +26,13 @@ public final class FuzzedSite {
   private static final ViewMessage.ImageWithReaders WEB =
       TestViews.image("web", SNAPSHOT, DiskDigest.of(new byte[32]), Optional.empty());
   private static final ViewMessage.ViewPage PAGE = TestViews.page(7, List.of(HOST), List.of(), WEB);
-  private static final HostAccess SERVING = serving();
+  private static final HostAuthorizer SERVING = serving();
 
   private FuzzedSite() {}
 
-  private static HostAccess serving() {
+  private static HostAuthorizer serving() {
     InstantSource clock = InstantSource.fixed(Instant.EPOCH);
-    HostAccess access = new HostAccess(NORTH, new CoordinatorTime(clock, clock), clock);
+    HostAuthorizer access = new HostAuthorizer(NORTH, new CoordinatorTime(clock, clock), clock);
     TestViews.serve(access, Optional.empty(), PAGE);
     return access;
   }
@@ -78,11 +78,11 @@ public final class FuzzedSite {
   }
 
   public static String validProof() {
-    return HostProof.of(TestViews.HOST, NORTH, SERVING.greet("ab").challenge()).text();
+    return HostAccessKeyProof.of(TestViews.HOST, NORTH, SERVING.greet("ab").challenge()).text();
   }
 
   public static Optional<HostAccessKey> proof(String text) {
-    Optional<HostProof> proof = HostProof.parse(text);
+    Optional<HostAccessKeyProof> proof = HostAccessKeyProof.parse(text);
     proof.ifPresent(parsed -> assertThat(parsed.text()).isEqualTo(text));
     Optional<HostAccessKey> key = proof.map(SERVING::authenticate);
     if (key.isPresent()) {

@@ -14,10 +14,10 @@ import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.protocol.message.SignedPosition;
+import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostAccessKey;
-import io.sealift.protocol.view.HostProof;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.ViewMessage;
@@ -48,7 +48,12 @@ public final class TestViews {
   public static HostAccessKey key(
       AccessKey key, AccountId account, Optional<Instant> expiresAt, String... scope) {
     return new HostAccessKey(
-        key.id(), account, HostProof.publicKeyOf(key.secret()), List.of(scope), expiresAt, "auto");
+        key.id(),
+        account,
+        HostAccessKeyProof.publicKeyOf(key.secret()),
+        List.of(scope),
+        expiresAt,
+        "auto");
   }
 
   public static HostAccessKey host(String... scope) {
@@ -94,7 +99,7 @@ public final class TestViews {
   /** Its id is {@code view-REVISION}. */
   public static ViewHead head(long revision, Optional<Long> maxOffline, ViewPage... pages) {
     return new ViewHead(
-        new SignedPosition(new JournalPosition(1, "first", revision), "c2lnbmVk"),
+        new SignedJournalPosition(new JournalPosition(1, "first", revision), "c2lnbmVk"),
         List.of(),
         "view-" + revision,
         Stream.of(pages).collect(Collectors.toMap(ViewPage::number, ViewPage::id)),
@@ -109,7 +114,7 @@ public final class TestViews {
   }
 
   /** Lets an agent without saved state serve a view of one page. */
-  public static void serve(HostAccess access, Optional<Long> maxOffline, ViewPage page) {
+  public static void serve(HostAuthorizer access, Optional<Long> maxOffline, ViewPage page) {
     access.signWith(new TextSigner(List.of(new byte[1])));
     ViewListener listener = new ViewListener(access, () -> {});
     send(listener, page, head(1, maxOffline, page));

@@ -10,21 +10,21 @@ import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.model.TraceParent;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi.ImageSelector;
-import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.telemetry.Traces;
@@ -66,8 +66,8 @@ abstract class WithHostService {
   KeyDirectiveTracker known;
   RegionKeyRing ring;
   CoordinatorTime time;
-  HostAccess access;
-  HostService service;
+  HostAuthorizer access;
+  SiteViewService service;
 
   @BeforeEach
   void startAndJoin() throws Exception {
@@ -90,14 +90,14 @@ abstract class WithHostService {
             time::now,
             time::lowerBound,
             new SecureRandom());
-    access = new HostAccess(NORTH, time, () -> steady);
+    access = new HostAuthorizer(NORTH, time, () -> steady);
     var owner =
-        new HostService.StateOwner(
-            new AgentName(NORTH, new AgentId(agent)),
+        new SiteViewService.StateOwner(
+            new QualifiedAgentId(NORTH, new AgentId(agent)),
             store,
             state(),
-            () -> new AgentPorts(new Endpoint("north.example", 7102), Optional.empty()));
-    service = new HostService(owner, access, ring.keyService(), known, reports::add);
+            () -> new AgentDialers(new Endpoint("north.example", 7102), Optional.empty()));
+    service = new SiteViewService(owner, access, ring.keyService(), known, reports::add);
     return service.resume();
   }
 
@@ -137,8 +137,8 @@ abstract class WithHostService {
     return reports.get(reports.size() - 1);
   }
 
-  HostProof proof(AccessKey key) {
-    return HostProof.of(key, NORTH, access.greet("ab").challenge());
+  HostAccessKeyProof proof(AccessKey key) {
+    return HostAccessKeyProof.of(key, NORTH, access.greet("ab").challenge());
   }
 
   HostAccessKey caller() {

@@ -10,8 +10,8 @@ import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.model.AttemptId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureException;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -48,7 +48,7 @@ public final class ShuffledSegment {
   private SegmentSealer sealer() {
     try (DataKey key = DataKey.takeOwnershipOf(new byte[32])) {
       return new SegmentSealer(
-          key, new SealContext(new SealId("c-1"), GEOMETRY), hashes, new byte[32]);
+          key, new SealContext(new DataKeyId("c-1"), GEOMETRY), hashes, new byte[32]);
     }
   }
 

@@ -10,18 +10,17 @@ import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.CommittedSnapshot;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
@@ -29,6 +28,7 @@ import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.ManifestPage;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
@@ -86,17 +86,17 @@ class ManifestReportBatcherTest {
   }
 
   /** A snapshot with the longest wrapped key and the most segments. */
-  private static FoundSnapshot found(String name, int catalogCharacters) {
+  private static DiscoveredSnapshot found(String name, int catalogCharacters) {
     SnapshotId id = new SnapshotId(name);
     int segments = ManifestCodec.MAX_SEGMENTS;
-    return new FoundSnapshot(
+    return new DiscoveredSnapshot(
         new SnapshotGeometry(segments * 4096L, 4096, 4096),
         DiskDigest.of(new byte[32]),
-        new PreparedSnapshot(id, new SealId("c-1"), new WrappedKey(KEY, 1, "x".repeat(4096))),
+        new PreparedSnapshot(id, new DataKeyId("c-1"), new WrappedKey(KEY, 1, "x".repeat(4096))),
         KeyReference.DEFAULT,
         Optional.empty(),
         new CommittedSnapshot(id, "ab".repeat(32), "f".repeat(segments / 4), 1, 2),
-        new CatalogText("\u20ac".repeat(catalogCharacters)),
+        new SerializedCatalogEntry("\u20ac".repeat(catalogCharacters)),
         Optional.of(new UntrustedText("x".repeat(10_000))));
   }
 
@@ -111,7 +111,7 @@ class ManifestReportBatcherTest {
       pages.add(key("\u20ac".repeat(8192)));
     }
     for (int i = 0; i < 100; i++) {
-      pages.add(found("s-" + i, i % 25 == 0 ? CatalogText.MAX_CHARACTERS : 1_300));
+      pages.add(found("s-" + i, i % 25 == 0 ? SerializedCatalogEntry.MAX_CHARACTERS : 1_300));
       pages.add(
           new ManifestProblem(
               new SnapshotId("s-p" + i),

@@ -1,7 +1,7 @@
 package io.sealift.agent.testing;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.kms.vault.VaultSettings;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.AtomicFile;
@@ -89,8 +89,8 @@ public final class VaultServer implements AutoCloseable {
   }
 
   /** The same for a key ring in this directory. */
-  public KeySettings keys(String region, Path ring) throws IOException, InterruptedException {
-    return new KeySettings(
+  public KeyRingSettings keys(String region, Path ring) throws IOException, InterruptedException {
+    return new KeyRingSettings(
         ring,
         ring.resolve("password"),
         Optional.empty(),

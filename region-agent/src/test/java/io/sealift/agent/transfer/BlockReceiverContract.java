@@ -81,7 +81,7 @@ abstract class BlockReceiverContract {
       for (int i = 0; i < 2; i++) {
         BlockClient.RangeRequest pull =
             new BlockClient.RangeRequest(TransferFixture.PATH, parts, fixture.ticket());
-        try (SegmentBody body =
+        try (SegmentResponseBody body =
             fixture.client.pull(fixture.sourceAt(proxy.endpoint()), pull, StopSignal.NONE)) {
           for (ByteRange part : parts) {
             assertThat(body.isAt(part.first())).isTrue();
@@ -114,7 +114,7 @@ abstract class BlockReceiverContract {
   void aConnectionServesSeveralPulls() throws Exception {
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.CUT, 0, 0)) {
       for (int i = 0; i < 3; i++) {
-        try (SegmentBody body =
+        try (SegmentResponseBody body =
             fixture.client.pull(
                 fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), StopSignal.NONE)) {
           body.readFully(memory(fixture.content.length));
@@ -235,7 +235,7 @@ abstract class BlockReceiverContract {
   void aDrainingServerSendsWhatItHasBegunToItsEnd() throws Exception {
     ByteBuffer received = memory(fixture.content.length);
     Future<Void> drained;
-    try (SegmentBody body =
+    try (SegmentResponseBody body =
         fixture.client.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE)) {
       drained = fixture.server.drain(Duration.ofMinutes(1));
       body.readFully(received);
@@ -247,7 +247,7 @@ abstract class BlockReceiverContract {
   @Test
   void aTruncatedAnswerIsUnreachable() throws Exception {
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.CUT, 100_000, 1);
-        SegmentBody body =
+        SegmentResponseBody body =
             fixture.client.pull(
                 fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), StopSignal.NONE)) {
       assertThatThrownBy(() -> body.readFully(memory(fixture.content.length)))
@@ -260,7 +260,7 @@ abstract class BlockReceiverContract {
   @Test
   void aStalledSourceTimesOut() throws Exception {
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.STALL, 100_000, 1);
-        SegmentBody body =
+        SegmentResponseBody body =
             fixture.client.pull(
                 fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), StopSignal.NONE)) {
       assertThatThrownBy(() -> body.readFully(memory(fixture.content.length)))
@@ -280,7 +280,7 @@ abstract class BlockReceiverContract {
     BlockClient patient =
         new BlockClient(fixture.puller, BlockConnection.Timeouts.DEFAULT, fixture.meters);
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.STALL, 100_000, 1);
-        SegmentBody body =
+        SegmentResponseBody body =
             patient.pull(fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), stop)) {
       CompletableFuture<Long> stoppedAt =
           CompletableFuture.supplyAsync(
@@ -343,7 +343,7 @@ abstract class BlockReceiverContract {
   }
 
   private byte[] pullAll(long firstByte, StopSignal stop) throws FailureException {
-    try (SegmentBody body =
+    try (SegmentResponseBody body =
         fixture.client.pull(fixture.source, wanted(firstByte, fixture.ticket()), stop)) {
       ByteBuffer bytes = memory((int) (body.fileLength() - firstByte));
       body.readFully(bytes);

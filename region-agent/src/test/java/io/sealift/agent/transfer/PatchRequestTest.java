@@ -40,9 +40,9 @@ class PatchRequestTest {
     ByteRange all = new ByteRange(0, fixture.content.length);
     BlockClient.RangeRequest pull =
         new BlockClient.RangeRequest(PATCH, List.of(all), fixture.ticket());
-    try (SegmentBody slow = fixture.client.pull(fixture.source, pull, StopSignal.NONE);
-        SegmentBody fast = fixture.client.pull(fixture.source, pull, StopSignal.NONE)) {
-      for (SegmentBody body : List.of(fast, slow)) {
+    try (SegmentResponseBody slow = fixture.client.pull(fixture.source, pull, StopSignal.NONE);
+        SegmentResponseBody fast = fixture.client.pull(fixture.source, pull, StopSignal.NONE)) {
+      for (SegmentResponseBody body : List.of(fast, slow)) {
         ByteBuffer received = ByteBuffer.allocate(fixture.content.length);
         body.readFully(received);
         assertThat(received.array()).isEqualTo(fixture.content);

@@ -27,7 +27,7 @@ class WrongClockTest {
       fixture.register(PULLER.agentId().value(), SOUTH, puller);
 
       try (BlockClient client = fixture.client(puller);
-          SegmentBody body =
+          SegmentResponseBody body =
               client.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE)) {
         assertThat(body.fileLength()).isEqualTo(fixture.content.length);
       }

@@ -1,16 +1,16 @@
 package io.sealift.app.restore.part;
 
 import io.sealift.client.report.FailureWithRemedy;
-import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource;
+import io.sealift.coordinator.backup.KeyRingBackupBundler;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
-import io.sealift.coordinator.backup.SavedKeyRings;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
-import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.HeadOfficeBackupParts;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A backup of the head office that was read to its end, and is neither damaged nor forged. */
-public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, BackupParts parts) {
+public record OpenedBackup(
+    Path file, SealedBackup sealed, RecoveryKey key, HeadOfficeBackupParts parts) {
   /**
    * Reads, decrypts and verifies a backup file.
    *
@@ -40,7 +41,7 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
               "--recovery-key",
               "KEYFILE"));
     }
-    return new OpenedBackup(file, sealed, key, BackupParts.of(sealed, key));
+    return new OpenedBackup(file, sealed, key, HeadOfficeBackupParts.of(sealed, key));
   }
 
   /** When the backup was made, by its signed label. The time in the file's name is not trusted. */
@@ -58,27 +59,28 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
   }
 
   public PublicRecoveryKeyFile recovery() throws IOException {
-    return PeerJson.read(
-        part(HeadOfficeBackup.PART).bytes(HeadOfficeBackup.RECOVERY), PublicRecoveryKeyFile.class);
+    return ForwardCompatibleJson.read(
+        part(HeadOfficeBackupSource.PART).bytes(HeadOfficeBackupSource.RECOVERY),
+        PublicRecoveryKeyFile.class);
   }
 
   /** Opens the records of the journal. */
   public InputStream journal() throws IOException {
-    InputStream input = BackupParts.open(sealed, key);
-    BackupParts.readFrom(input);
+    InputStream input = HeadOfficeBackupParts.open(sealed, key);
+    HeadOfficeBackupParts.readFrom(input);
     return input;
   }
 
   /** Returns the files of the key ring in a region's part, if the part has one. */
   public Optional<BackupContents> keyRing(String part) throws IOException {
-    if (!part(part).files().containsKey(SavedKeyRings.CURRENT)) {
+    if (!part(part).files().containsKey(KeyRingBackupBundler.CURRENT)) {
       return Optional.empty();
     }
     SealedBackup ring =
-        SealedBackup.read(part + " in " + file, part(part).bytes(SavedKeyRings.CURRENT));
+        SealedBackup.read(part + " in " + file, part(part).bytes(KeyRingBackupBundler.CURRENT));
     // Trust the key ring's signer: the head office checked it before signing the enclosing backup.
     return Optional.of(
-        PeerJson.read(
+        ForwardCompatibleJson.read(
             ring.content(recovery().keys().keyFor(ring, key), ring.signer()),
             BackupContents.class));
   }

@@ -17,14 +17,17 @@ import java.util.Optional;
  */
 public record RestoreContext(
     OpenedBackup chosen, boolean replaceJournal, Instant now, RestoreReport report) {
-  /** Lists the backups in the chosen backup's directory that are newer by file name, newest first. */
+  /**
+   * Lists the backups in the chosen backup's directory that are newer by file name, newest first.
+   */
   public List<Path> newerFiles() throws IOException {
     List<Path> all = ActingUser.asRoot(new BackupDirectory(Directories.of(chosen.file()))::files);
     return all.subList(0, Math.max(0, all.indexOf(chosen.file().toAbsolutePath())));
   }
 
   /**
-   * Opens one of the {@link #newerFiles}. Empty if that backup belongs to another cluster, or its signed time is before the chosen backup's.
+   * Opens one of the {@link #newerFiles}. Empty if that backup belongs to another cluster, or its
+   * signed time is before the chosen backup's.
    *
    * @throws IOException also if it is damaged, or needs another recovery key
    */
@@ -36,7 +39,10 @@ public record RestoreContext(
         : Optional.empty();
   }
 
-  /** Returns the newest readable backup in the chosen backup's directory. Unreadable backups are reported to the user under the heading {@code part}. */
+  /**
+   * Returns the newest readable backup in the chosen backup's directory. Unreadable backups are
+   * reported to the user under the heading {@code part}.
+   */
   public OpenedBackup newest(String part) throws IOException {
     for (Path file : newerFiles()) {
       try {

@@ -1,5 +1,6 @@
 /**
- * An opened backup, and the interface of the parts that are restored from it. The code that restores a particular role's files is in other packages.
+ * An opened backup, and the interface of the parts that are restored from it. The code that
+ * restores a particular role's files is in other packages.
  */
 @NullMarked
 package io.sealift.app.restore.part;

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.cli.argument.DurationArgument;
+import io.sealift.cli.argument.DurationArgumentParser;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ final class ExpiryOption {
   static final class LifetimeConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      return DurationArgument.parse(text, 1, 3650);
+      return DurationArgumentParser.parse(text, 1, 3650);
     }
   }
 

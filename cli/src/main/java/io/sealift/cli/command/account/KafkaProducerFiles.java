@@ -59,7 +59,8 @@ final class KafkaProducerFiles {
   }
 
   /**
-   * Hands a new access key to the user: as files in the {@code --kafka} directory, or else as a printed login. Returns extra fields for the {@code --json} output.
+   * Hands a new access key to the user: as files in the {@code --kafka} directory, or else as a
+   * printed login. Returns extra fields for the {@code --json} output.
    */
   Map<String, String> handOut(
       NewAccessKey made, ClientSettings own, CommandOutput printout, UserMessages notes)
@@ -96,7 +97,10 @@ final class KafkaProducerFiles {
     return Map.of("directory", directory.toString());
   }
 
-  /** Returns the contents of the producer's files, by file name. They contain no absolute paths, so the directory can move to the producer's machine. */
+  /**
+   * Returns the contents of the producer's files, by file name. They contain no absolute paths, so
+   * the directory can move to the producer's machine.
+   */
   private static Map<String, String> files(NewAccessKey made, KafkaCredentials kafka) {
     String common =
         """

@@ -21,12 +21,18 @@ import java.util.Map;
  * error.
  */
 final class LoginPrinter {
-  /** The size limit for the certificates in a login. A terminal cuts a pasted line at 4,095 characters, and base64 adds a third. */
+  /**
+   * The size limit for the certificates in a login. A terminal cuts a pasted line at 4,095
+   * characters, and base64 adds a third.
+   */
   private static final int MAX_CERTIFICATE_BYTES = 2600;
 
   private LoginPrinter() {}
 
-  /** Prints the new access key as a login, and also returns the login as a field for the result of {@code --json}. */
+  /**
+   * Prints the new access key as a login, and also returns the login as a field for the result of
+   * {@code --json}.
+   */
   static Map<String, String> print(
       NewAccessKey made, ClientSettings own, CommandOutput printout, UserMessages notes)
       throws IOException {

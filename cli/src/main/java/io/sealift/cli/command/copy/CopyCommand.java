@@ -1,13 +1,13 @@
 package io.sealift.cli.command.copy;
 
-import io.sealift.cli.argument.FoundObject;
-import io.sealift.cli.argument.KeyChoice;
-import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.EncryptionKeyChoice;
+import io.sealift.cli.argument.ResolvedResource;
+import io.sealift.cli.argument.ResourceArgument;
+import io.sealift.cli.argument.ResourceResolver;
+import io.sealift.cli.command.AbstractJobWatchingCommand;
 import io.sealift.cli.command.FieldToOptionMapper;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.command.JobWatchingCommand;
-import io.sealift.cli.command.StartedCopy;
+import io.sealift.cli.command.SubmittedCopyRequest;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
@@ -40,26 +40,26 @@ import picocli.CommandLine.Option;
 @Command(
     name = "copy",
     customSynopsis = "${COMMAND-FULL-NAME} NAME --to=REGION[=KEY][,REGION...] [OPTIONS]")
-public final class CopyCommand extends JobWatchingCommand {
+public final class CopyCommand extends AbstractJobWatchingCommand {
   /** The fields that {@code --json} adds to the coordinator's answer. */
   private record Result(List<Object> targets, Optional<Integer> version, Optional<String> notice) {}
 
-  private final ObjectFinder.Kind kind;
+  private final ResourceResolver.Kind kind;
 
-  @Mixin private ObjectArgument source = new ObjectArgument();
+  @Mixin private ResourceArgument source = new ResourceArgument();
   @Mixin private CopyOptions copy = new CopyOptions();
 
   @Option(names = "--wait", description = "Show the progress until the job ends.")
   private boolean wait;
 
-  public CopyCommand(ObjectFinder.Kind kind) {
+  public CopyCommand(ResourceResolver.Kind kind) {
     this.kind = kind;
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ApiClient starting = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
-    FoundObject original = source.find(starting, kind);
+    ResolvedResource original = source.find(starting, kind);
     original.notice().ifPresent(this::note);
     CopyRequest request = copy.request(starting, kind, original);
     if (copy.dryRun()) {
@@ -67,10 +67,10 @@ public final class CopyCommand extends JobWatchingCommand {
       return;
     }
     String name = copy.nameFor(original);
-    StartedCopy started =
+    SubmittedCopyRequest started =
         copy.hasToken()
-            ? StartedCopy.submit(starting, request)
-            : StartedCopy.submitOrJoin(starting, request, name);
+            ? SubmittedCopyRequest.submit(starting, request)
+            : SubmittedCopyRequest.submitOrJoin(starting, request, name);
     List<Object> targets = new ArrayList<>();
     for (AcceptedTarget target : started.targets()) {
       Optional<CopyJobId> joined = Optional.ofNullable(started.joined().get(target));
@@ -81,9 +81,10 @@ public final class CopyCommand extends JobWatchingCommand {
         started.targets().stream().findFirst().flatMap(AcceptedTarget::version);
     Optional<String> ofCopy = Optional.empty();
     if (version.isPresent() && !name.equals(original.name())) {
-      // A copy under another name may equal an existing version of that name. Warn if that version is withdrawn.
+      // A copy under another name may equal an existing version of that name. Warn if that version
+      // is withdrawn.
       ofCopy =
-          new ObjectFinder(client)
+          new ResourceResolver(client)
               .find(kind, name + ":" + version.get(), Optional.empty())
               .notice();
       ofCopy.ifPresent(this::note);
@@ -162,7 +163,7 @@ public final class CopyCommand extends JobWatchingCommand {
             target.storeFreeBytes().map(CopyCommand::room).orElse(""),
             start(target),
             time(target),
-            target.keyName().orElse(KeyChoice.DEFAULT),
+            target.keyName().orElse(EncryptionKeyChoice.DEFAULT),
             keyCheck(target));
   }
 

@@ -1,14 +1,14 @@
 package io.sealift.cli.command.copy;
 
 import io.sealift.cli.argument.ByteCountConverter;
-import io.sealift.cli.argument.FoundObject;
-import io.sealift.cli.argument.KeyChoice;
-import io.sealift.cli.argument.LabelOptions;
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.EncryptionKeyChoice;
+import io.sealift.cli.argument.ImageMetadataOptions;
 import io.sealift.cli.argument.PriorityConverter;
-import io.sealift.cli.argument.RegionAndKey;
 import io.sealift.cli.argument.RegionResolver;
-import io.sealift.cli.argument.TransferOption;
+import io.sealift.cli.argument.ResolvedResource;
+import io.sealift.cli.argument.ResourceResolver;
+import io.sealift.cli.argument.TargetRegionArgument;
+import io.sealift.cli.argument.TransferModeOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.message.CopyRequest;
@@ -48,7 +48,7 @@ public final class CopyOptions {
               + " default.")
   private @Nullable String name;
 
-  @Mixin private LabelOptions labels = new LabelOptions();
+  @Mixin private ImageMetadataOptions labels = new ImageMetadataOptions();
 
   @Option(
       names = "--request-token",
@@ -78,7 +78,7 @@ public final class CopyOptions {
               + " most similar one.")
   private @Nullable String base;
 
-  @Mixin private TransferOption transfer = new TransferOption();
+  @Mixin private TransferModeOption transfer = new TransferModeOption();
 
   @Option(
       names = "--dry-run",
@@ -89,7 +89,7 @@ public final class CopyOptions {
     return dryRun;
   }
 
-  String nameFor(FoundObject source) {
+  String nameFor(ResolvedResource source) {
     return name == null ? source.name() : name;
   }
 
@@ -98,13 +98,13 @@ public final class CopyOptions {
     return requestToken != null;
   }
 
-  CopyRequest request(ApiClient client, ObjectFinder.Kind kind, FoundObject source)
+  CopyRequest request(ApiClient client, ResourceResolver.Kind kind, ResolvedResource source)
       throws IOException, InterruptedException, CommandFailure {
     List<CopyTargetRequest> list = new ArrayList<>();
     for (String target : targets(client, source.region())) {
       list.add(target(client, kind, target));
     }
-    boolean isImage = kind == ObjectFinder.Kind.IMAGE;
+    boolean isImage = kind == ResourceResolver.Kind.IMAGE;
     return new CopyRequest(
         requestToken == null ? "cli-" + UUID.randomUUID() : requestToken,
         source.region(),
@@ -120,24 +120,26 @@ public final class CopyOptions {
   /** The values of {@code --to}. {@code all} means every region but the source's. */
   private List<String> targets(ApiClient client, String source)
       throws IOException, InterruptedException, CommandFailure {
-    Optional<String> all = RegionAndKey.allIn(targets);
+    Optional<String> all = TargetRegionArgument.allIn(targets);
     return all.isEmpty()
         ? targets
-        : RegionAndKey.expand(
+        : TargetRegionArgument.expand(
             targets,
             all.get(),
             RegionResolver.all(client).stream().filter(region -> !region.equals(source)).toList());
   }
 
-  private CopyTargetRequest target(ApiClient client, ObjectFinder.Kind kind, String text)
+  private CopyTargetRequest target(ApiClient client, ResourceResolver.Kind kind, String text)
       throws IOException, InterruptedException, CommandFailure {
-    RegionAndKey to = RegionAndKey.parse(text);
-    KeyChoice key =
-        text.contains("=") ? KeyChoice.of(client, to.region(), to.key()) : KeyChoice.NONE;
+    TargetRegionArgument to = TargetRegionArgument.parse(text);
+    EncryptionKeyChoice key =
+        text.contains("=")
+            ? EncryptionKeyChoice.of(client, to.region(), to.key())
+            : EncryptionKeyChoice.NONE;
     Optional<String> baseId =
         base == null
             ? Optional.empty()
-            : new ObjectFinder(client).idOfOlderVersion(kind, base, to.region(), hasToken());
+            : new ResourceResolver(client).idOfOlderVersion(kind, base, to.region(), hasToken());
     return new CopyTargetRequest(
         to.region(),
         key.encrypt(),

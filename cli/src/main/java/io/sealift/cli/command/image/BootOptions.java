@@ -61,7 +61,10 @@ final class BootOptions {
     return request.platform(Optional.ofNullable(platform));
   }
 
-  /** Returns a copy of {@code build} in which the user's options override the boot mode, architecture and platform. */
+  /**
+   * Returns a copy of {@code build} in which the user's options override the boot mode,
+   * architecture and platform.
+   */
   Build over(Build build) throws CommandFailure {
     ImportRequestBuilder typed = addTo(ImportRequestBuilder.builder());
     return new Build(

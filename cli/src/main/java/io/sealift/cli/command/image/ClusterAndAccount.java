@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.function.Consumer;
 
-/** The cluster and the account that an import or export uses. They are printed, so that the user notices a wrong login. */
+/**
+ * The cluster and the account that an import or export uses. They are printed, so that the user
+ * notices a wrong login.
+ */
 record ClusterAndAccount(URI endpoint, AccountId accountId) {
   /** Fetches the caller's account, and prints it with the cluster's address. */
   static ClusterAndAccount announce(ApiClient client, String source, Consumer<String> notes)

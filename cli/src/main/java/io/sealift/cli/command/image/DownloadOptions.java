@@ -3,9 +3,9 @@ package io.sealift.cli.command.image;
 import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.client.download.Checksum;
 import io.sealift.client.download.ChecksumList;
-import io.sealift.client.download.Download;
 import io.sealift.client.download.DownloadDirectory;
-import io.sealift.client.download.WebClient;
+import io.sealift.client.download.HttpDownloadClient;
+import io.sealift.client.download.ResumableDownload;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
@@ -49,7 +49,10 @@ final class DownloadOptions {
     DownloadDirectory open() throws CommandFailure;
   }
 
-  /** Determines the disk file's expected checksum, and prepares its download if it is a URL. May fetch a checksum list such as SHA256SUMS, but does not read the disk file yet. */
+  /**
+   * Determines the disk file's expected checksum, and prepares its download if it is a URL. May
+   * fetch a checksum list such as SHA256SUMS, but does not read the disk file yet.
+   */
   ImportInput resolve(
       DiskInput file,
       Map<String, String> environment,
@@ -68,24 +71,26 @@ final class DownloadOptions {
     }
     Optional<Checksum> expected = checksum == null ? Optional.empty() : Checksum.parse(checksum);
     if (checksum != null && expected.isEmpty()) {
-      expected = Optional.of(listed(checksum, file, new WebClient(environment, notes), notes));
+      expected =
+          Optional.of(listed(checksum, file, new HttpDownloadClient(environment, notes), notes));
     }
-    Optional<Download> download = Optional.empty();
+    Optional<ResumableDownload> download = Optional.empty();
     if (file instanceof DiskInput.FromUrl remote) {
       download =
           Optional.of(
-              new Download(
+              new ResumableDownload(
                   remote.address(),
                   expected,
                   directory.open(),
-                  new WebClient(environment, notes),
+                  new HttpDownloadClient(environment, notes),
                   maxDownloadBytes,
                   notes));
     }
     return new ImportInput(file, expected, download);
   }
 
-  private static Checksum listed(String text, DiskInput file, WebClient web, UserMessages notes)
+  private static Checksum listed(
+      String text, DiskInput file, HttpDownloadClient web, UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {
     DiskInput list = DiskInput.parse(text, "--checksum");
     byte[] content;

@@ -2,12 +2,12 @@ package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.cli.argument.RegionNameParser;
-import io.sealift.cli.argument.TrustOption;
+import io.sealift.cli.argument.TrustedPublishersOption;
 import io.sealift.client.follow.DiskBus;
-import io.sealift.client.follow.FollowEntry;
+import io.sealift.client.follow.FollowConfig;
 import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.trust.TrustFile;
+import io.sealift.client.trust.TrustedKeysFile;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.runtime.file.Directories;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code image follow} that make up a {@link FollowEntry}. */
+/** The options of {@code image follow} that make up a {@link FollowConfig}. */
 final class FollowOptions {
   /**
    * Template names that all platforms and systemd accept. The suffix {@code .vN} is reserved for
@@ -104,11 +104,12 @@ final class FollowOptions {
   private @Nullable String trust;
 
   /**
-   * Merges the command line's options into the settings that an earlier {@code image follow} has saved. Options that are not given keep their saved values.
+   * Merges the command line's options into the settings that an earlier {@code image follow} has
+   * saved. Options that are not given keep their saved values.
    */
-  FollowEntry over(FollowEntry saved) throws IOException, CommandFailure {
+  FollowConfig over(FollowConfig saved) throws IOException, CommandFailure {
     requireValid(saved.kind());
-    return new FollowEntry(
+    return new FollowConfig(
         saved.image(),
         saved.region(),
         saved.name(),
@@ -151,7 +152,7 @@ final class FollowOptions {
       throw CommandFailure.usage("NAME: must be a name without a version, such as web");
     }
     if ((into == null) == (program == null)
-        || kind().equals(Optional.of(FollowEntry.RUN)) != (into == null)) {
+        || kind().equals(Optional.of(FollowConfig.RUN)) != (into == null)) {
       throw CommandFailure.usage("give either --into PLATFORM or --run PROGRAM");
     }
     requireValid(kind().orElseThrow());
@@ -165,14 +166,14 @@ final class FollowOptions {
   }
 
   /** Builds the follow entry from the options. The region must be set already. */
-  FollowEntry entry(String image, Map<String, String> environment)
+  FollowConfig entry(String image, Map<String, String> environment)
       throws CommandFailure, IOException {
     String chosen = check(image);
     String place =
         program != null
             ? new HostCommandRunner(Path.of(""), environment).find(program).toString()
             : String.valueOf(into).replaceFirst("[^:]*:?", "");
-    return new FollowEntry(
+    return new FollowConfig(
         image,
         region(),
         chosen,
@@ -186,10 +187,11 @@ final class FollowOptions {
   }
 
   /**
-   * Validates the trust file and returns its path, so that a bad file is refused before the systemd timer is installed or changed.
+   * Validates the trust file and returns its path, so that a bad file is refused before the systemd
+   * timer is installed or changed.
    */
   private Optional<String> trust() throws IOException, CommandFailure {
-    if (trust == null || trust.equals(TrustOption.NONE)) {
+    if (trust == null || trust.equals(TrustedPublishersOption.NONE)) {
       return Optional.empty();
     }
     Path file = Path.of(trust).toAbsolutePath().normalize();
@@ -197,11 +199,11 @@ final class FollowOptions {
     if (!Files.isRegularFile(file)) {
       throw CommandFailure.usage("--trust: %s: %s".formatted(file, Directories.whyNoFile(file)));
     }
-    return Optional.of(TrustFile.read(file).path().toString());
+    return Optional.of(TrustedKeysFile.read(file).path().toString());
   }
 
   private void requireValid(String kind) throws CommandFailure {
-    if (kind.equals(FollowEntry.RUN) && (keep != null || !settings.isEmpty())) {
+    if (kind.equals(FollowConfig.RUN) && (keep != null || !settings.isEmpty())) {
       throw CommandFailure.usage("--keep and --set: not with --run; the program decides that");
     }
     if (keep != null && keep < 1) {
@@ -228,7 +230,8 @@ final class FollowOptions {
     all.putAll(settings);
     all.values().removeIf(String::isEmpty);
     String keys = settings.getOrDefault(SSH_KEYS, "");
-    // Save an absolute path, because Proxmox's qm reads the key file again for each version, from another
+    // Save an absolute path, because Proxmox's qm reads the key file again for each version, from
+    // another
     // directory.
     if (!keys.isEmpty() && kind.equals("proxmox")) {
       Path file = Path.of(keys).toAbsolutePath().normalize();
@@ -245,33 +248,45 @@ final class FollowOptions {
   private Optional<String> kind() {
     return Optional.ofNullable(into)
         .map(given -> given.split(":", -1)[0])
-        .or(() -> Optional.ofNullable(program).map(any -> FollowEntry.RUN));
+        .or(() -> Optional.ofNullable(program).map(any -> FollowConfig.RUN));
   }
 
-  /** Whether a saved {@link FollowEntry} has the platform, template name and region from the command line. An absent option matches any value. */
-  boolean match(FollowEntry entry) {
+  /**
+   * Whether a saved {@link FollowConfig} has the platform, template name and region from the
+   * command line. An absent option matches any value.
+   */
+  boolean match(FollowConfig entry) {
     return kind().orElse(entry.kind()).equals(entry.kind())
         && (name == null || name.equals(entry.name()))
         && (region == null || region.equals(entry.region().value()));
   }
 
-  /** Returns the {@code image follow} arguments that identify a {@link FollowEntry} on this host, followed by {@code option}. */
-  static Object[] naming(FollowEntry entry, String option) {
+  /**
+   * Returns the {@code image follow} arguments that identify a {@link FollowConfig} on this host,
+   * followed by {@code option}.
+   */
+  static Object[] naming(FollowConfig entry, String option) {
     return Stream.concat(name(entry).stream(), Stream.of(option)).toArray();
   }
 
-  /** Returns the {@code image follow} arguments that identify a {@link FollowEntry}: image, region, template name and destination. */
-  static List<String> name(FollowEntry entry) {
+  /**
+   * Returns the {@code image follow} arguments that identify a {@link FollowConfig}: image, region,
+   * template name and destination.
+   */
+  static List<String> name(FollowConfig entry) {
     return arguments(entry).subList(0, 4);
   }
 
-  /** Returns the {@code image follow} arguments that reproduce all settings of a {@link FollowEntry}. */
-  static List<String> arguments(FollowEntry entry) {
+  /**
+   * Returns the {@code image follow} arguments that reproduce all settings of a {@link
+   * FollowConfig}.
+   */
+  static List<String> arguments(FollowConfig entry) {
     List<String> words =
         new ArrayList<>(
             List.of(entry.image(), "--region=" + entry.region(), "--as=" + entry.name()));
     words.addAll(
-        entry.kind().equals(FollowEntry.RUN)
+        entry.kind().equals(FollowConfig.RUN)
             ? List.of("--run=" + entry.place())
             : List.of("--into=" + entry.destination(), "--keep=" + entry.keep()));
     entry.bus().ifPresent(chosen -> words.add("--bus=" + chosen.word()));

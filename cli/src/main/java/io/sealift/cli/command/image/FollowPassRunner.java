@@ -2,21 +2,21 @@ package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.HostName;
-import io.sealift.client.follow.FollowCache;
-import io.sealift.client.follow.FollowEntry;
-import io.sealift.client.follow.FollowPass;
-import io.sealift.client.follow.FollowTimers;
+import io.sealift.client.follow.FollowConfig;
+import io.sealift.client.follow.FollowDiskCache;
 import io.sealift.client.follow.InsufficientSpaceException;
-import io.sealift.client.follow.LastPassResult;
+import io.sealift.client.follow.LastFollowResult;
 import io.sealift.client.follow.OutdatedVersionException;
 import io.sealift.client.follow.RollbackGuard;
-import io.sealift.client.follow.TemplatePlatform;
+import io.sealift.client.follow.SystemdFollowTimers;
+import io.sealift.client.follow.TemplateReconciler;
+import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.model.release.ProgramRelease;
-import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.message.TextSanitizer;
 import java.io.IOException;
@@ -26,15 +26,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs one pass of {@code image follow}, which updates the host's template to the latest version. Saves its result for the next pass, and reports it to the
- * head office. Not thread-safe.
+ * Runs one pass of {@code image follow}, which updates the host's template to the latest version.
+ * Saves its result for the next pass, and reports it to the head office. Not thread-safe.
  *
  * @param byTimer false if a user has typed the command
  */
 record FollowPassRunner(
-    FollowCache cache,
-    TemplatePlatform platform,
-    RegionFollowSource region,
+    FollowDiskCache cache,
+    VmTemplatePlatform platform,
+    FollowedImageDownloader region,
     RollbackGuard seen,
     boolean byTimer,
     UserMessages notes) {
@@ -42,9 +42,12 @@ record FollowPassRunner(
     return HostName.read().orElse("unknown");
   }
 
-  /** Updates the template once, and reports the result. A run from the systemd timer skips the update during the backoff after a failure. */
+  /**
+   * Updates the template once, and reports the result. A run from the systemd timer skips the
+   * update during the backoff after a failure.
+   */
   HostReport run() throws IOException, InterruptedException, CommandFailure {
-    Optional<LastPassResult> last = LastPassResult.read(cache.directory());
+    Optional<LastFollowResult> last = LastFollowResult.read(cache.directory());
     Optional<String> wanted = region.wanted();
     Optional<Duration> wait =
         byTimer
@@ -53,24 +56,28 @@ record FollowPassRunner(
     if (wait.isPresent()) {
       return waiting(last.orElseThrow(), wait.get());
     }
-    FollowPass pass =
-        new FollowPass(cache, platform, last.flatMap(it -> it.report().version()), notes);
+    TemplateReconciler pass =
+        new TemplateReconciler(cache, platform, last.flatMap(it -> it.report().version()), notes);
     try {
-      // Check the hypervisor platform in each manual run, and in the systemd timer's first run, because systemd uses another environment and other limits.
-      if (!byTimer || last.filter(LastPassResult::byTimer).isEmpty()) {
+      // Check the hypervisor platform in each manual run, and in the systemd timer's first run,
+      // because systemd uses another environment and other limits.
+      if (!byTimer || last.filter(LastFollowResult::byTimer).isEmpty()) {
         platform.check();
       }
       pass.run(region, seen);
     } catch (OutdatedVersionException e) {
-      // The site has served an outdated version. Always report that to the head office, because it may be a rollback attack.
+      // The site has served an outdated version. Always report that to the head office, because it
+      // may be a rollback attack.
       var unused =
           report(last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
       throw withWayOut(e);
     } catch (IOException | CommandFailure e) {
-      // Two kinds of failure are not reported to the head office: a first run (often a typo), because the report would register the host, and a run with other options than the installed timer's.
-      boolean hasTimer = FollowTimers.has(cache.entry());
+      // Two kinds of failure are not reported to the head office: a first run (often a typo),
+      // because the report would register the host, and a run with other options than the installed
+      // timer's.
+      boolean hasTimer = SystemdFollowTimers.has(cache.entry());
       if (hasTimer
-          ? FollowTimers.repeats(cache.entry())
+          ? SystemdFollowTimers.repeats(cache.entry())
           : last.isPresent()
               || e instanceof InsufficientSpaceException
               || e instanceof UntrustedImageException) {
@@ -101,13 +108,13 @@ record FollowPassRunner(
   }
 
   /** During backoff, reports the last result again, and fails if that result was a failure. */
-  private HostReport waiting(LastPassResult last, Duration wait)
+  private HostReport waiting(LastFollowResult last, Duration wait)
       throws InterruptedException, CommandFailure {
     last.saveAndReport(cache.directory(), region.sites(), notes);
     if (last.report().error().isEmpty()) {
       return last.report();
     }
-    FollowEntry entry = cache.entry();
+    FollowConfig entry = cache.entry();
     throw CommandFailure.failed(
             "the timer waits for %s, because its last pass has failed: %s"
                 .formatted(QuantityFormat.duration(wait.toSeconds()), last.report().error().get()))
@@ -115,26 +122,26 @@ record FollowPassRunner(
   }
 
   private HostReport report(
-      Optional<LastPassResult> last,
+      Optional<LastFollowResult> last,
       Optional<String> wanted,
-      FollowPass pass,
+      TemplateReconciler pass,
       Optional<String> error)
       throws IOException, InterruptedException {
     HostReport report = report(cache.entry(), pass.version(), error);
-    LastPassResult.after(
+    LastFollowResult.after(
             last, report, Instant.now(), wanted, error.isPresent() || pass.wasRefused(), byTimer)
         .saveAndReport(cache.directory(), region.sites(), notes);
     return report;
   }
 
-  static HostReport report(FollowEntry entry, Optional<Integer> version, Optional<String> error)
+  static HostReport report(FollowConfig entry, Optional<Integer> version, Optional<String> error)
       throws IOException {
     return new HostReport(
         entry.image(),
         entry.region(),
         thisHost(),
         entry.id(),
-        FollowTimers.has(entry),
+        SystemdFollowTimers.has(entry),
         version,
         error,
         Optional.of(ProgramRelease.CURRENT));

@@ -4,10 +4,10 @@ import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.version.ImageNameLookup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
-import io.sealift.client.follow.TemplatePlatform;
+import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.site.SiteCatalog;
+import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageName;
@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks the head office about an image that hosts follow: which region a host is in, and whether a version has reached that region.
+ * Asks the head office about an image that hosts follow: which region a host is in, and whether a
+ * version has reached that region.
  *
  * @param image as {@code web} or {@code ACCOUNT/web}
  */
@@ -46,10 +47,11 @@ record FollowedImageLookup(ApiClient client, String image) {
   }
 
   /**
-   * Waits while the first version is being copied to a new site. Otherwise returns at once, also after a lookup error, which the following template update reports.
+   * Waits while the first version is being copied to a new site. Otherwise returns at once, also
+   * after a lookup error, which the following template update reports.
    */
   void awaitFirstCopy(
-      SiteRequestRouter sites, RegionId region, TemplatePlatform platform, UserMessages notes)
+      SiteRequestRouter sites, RegionId region, VmTemplatePlatform platform, UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {
     try {
       if (isServed(sites, region) || sites.atOffice(this::find).isEmpty()) {
@@ -68,7 +70,7 @@ record FollowedImageLookup(ApiClient client, String image) {
   private boolean isServed(SiteRequestRouter sites, RegionId region)
       throws IOException, InterruptedException {
     Optional<String> name = ImageName.parse(image).map(ImageName::name);
-    SiteCatalog catalog = sites.askOnlySite(region.value(), site -> site.list(name));
+    SiteImageCatalog catalog = sites.askOnlySite(region.value(), site -> site.list(name));
     try {
       return catalog.find(image).history().isPresent();
     } catch (RestFailure e) {

@@ -5,10 +5,10 @@ import io.sealift.client.download.DownloadDirectory;
 import io.sealift.client.download.DownloadUrl;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.input.DiskInput;
-import io.sealift.client.input.ImportFormatRules;
+import io.sealift.client.input.ImportFormatResolver;
+import io.sealift.client.input.ImportSourceDisks;
 import io.sealift.client.input.ImportWorkspace;
-import io.sealift.client.input.InspectedFiles;
-import io.sealift.client.input.PipedDisk;
+import io.sealift.client.input.StdinDisk;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
@@ -100,8 +100,8 @@ final class ImportFileOptions {
   /** Validates the options before a download or a conversion, which may take long. */
   void check(DiskInput first) throws IOException, CommandFailure {
     if (sizeBytes != null
-        && !first.equals(new DiskInput.FromFile(PipedDisk.ARGUMENT))
-        && !dataDisks.contains(new DiskInput.FromFile(PipedDisk.ARGUMENT))) {
+        && !first.equals(new DiskInput.FromFile(StdinDisk.ARGUMENT))
+        && !dataDisks.contains(new DiskInput.FromFile(StdinDisk.ARGUMENT))) {
       throw CommandFailure.usage("--size: is only for standard input");
     }
     if (first instanceof DiskInput.FromNbd && format != null && format != ImageFormat.RAW) {
@@ -109,7 +109,7 @@ final class ImportFileOptions {
     }
     for (DiskInput disk : dataDisks) {
       if (disk instanceof DiskInput.FromFile file
-          && !file.path().equals(PipedDisk.ARGUMENT)
+          && !file.path().equals(StdinDisk.ARGUMENT)
           && Files.notExists(file.path())) {
         throw new NoSuchFileException(file.path().toString());
       }
@@ -131,16 +131,16 @@ final class ImportFileOptions {
   }
 
   /** Opens the system disk or OVA, which must be downloaded already, and the data disks. */
-  InspectedFiles open(
+  ImportSourceDisks open(
       ImportInput origin, InputStream input, ProgressDisplay display, UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      return InspectedFiles.open(
+      return ImportSourceDisks.open(
           Stream.concat(Stream.of(origin.disk()), dataDisks.stream()).toList(),
-          new ImportFormatRules(format(), allowsTruncated),
+          new ImportFormatResolver(format(), allowsTruncated),
           new ImportWorkspace(temporary(), maxUnpackedBytes, display, notes),
           Optional.of(
-              new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
+              new StdinDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
     } catch (CommandFailure e) {
       throw origin.refused(e);
     }
@@ -152,7 +152,7 @@ final class ImportFileOptions {
       throws IOException, InterruptedException, CommandFailure {
     origin.fetch(display);
     List<HashedDisk> disks;
-    try (InspectedFiles source = open(origin, input, display, notes)) {
+    try (ImportSourceDisks source = open(origin, input, display, notes)) {
       origin.requireUnchanged();
       disks = hash(source, display, notes);
     }
@@ -161,7 +161,7 @@ final class ImportFileOptions {
   }
 
   /** Reads the disks once, for their digests. */
-  List<HashedDisk> hash(InspectedFiles source, ProgressDisplay display, Consumer<String> notes)
+  List<HashedDisk> hash(ImportSourceDisks source, ProgressDisplay display, Consumer<String> notes)
       throws IOException, InterruptedException {
     List<HashedDisk> disks =
         HashedDisk.of(

@@ -2,12 +2,12 @@ package io.sealift.cli.command.image;
 
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.download.Checksum;
-import io.sealift.client.download.Download;
-import io.sealift.client.format.DiskSource;
+import io.sealift.client.download.ResumableDownload;
+import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.input.DiskInput;
-import io.sealift.client.input.PipedDisk;
+import io.sealift.client.input.StdinDisk;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.model.digest.ImageDigest;
@@ -23,17 +23,23 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The main input of an import (a local file, URL, NBD export or standard input), with its expected checksum. */
+/**
+ * The main input of an import (a local file, URL, NBD export or standard input), with its expected
+ * checksum.
+ */
 final class ImportInput implements AutoCloseable {
   private final DiskInput file;
   private final Optional<Checksum> expected;
 
-  private final Optional<Download> download;
+  private final Optional<ResumableDownload> download;
 
-  /** The local file's path and identity, recorded before its checksum was verified, to detect later changes. */
+  /**
+   * The local file's path and identity, recorded before its checksum was verified, to detect later
+   * changes.
+   */
   private Optional<Map.Entry<Path, DiskFile.Identity>> checked = Optional.empty();
 
-  ImportInput(DiskInput file, Optional<Checksum> expected, Optional<Download> download) {
+  ImportInput(DiskInput file, Optional<Checksum> expected, Optional<ResumableDownload> download) {
     this.download = download;
     this.file = file;
     this.expected = expected;
@@ -46,7 +52,10 @@ final class ImportInput implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Whether the input is a URL with an expected checksum. The download can then be skipped if the coordinator knows a version with that checksum. */
+  /**
+   * Whether the input is a URL with an expected checksum. The download can then be skipped if the
+   * coordinator knows a version with that checksum.
+   */
   boolean isCheckedDownload() {
     return download.isPresent() && expected.isPresent();
   }
@@ -83,7 +92,7 @@ final class ImportInput implements AutoCloseable {
 
   /** The checksum for standard input, which is checked while it is read. */
   Optional<Checksum> pipedChecksum() {
-    return path().equals(PipedDisk.ARGUMENT) ? expected : Optional.empty();
+    return path().equals(StdinDisk.ARGUMENT) ? expected : Optional.empty();
   }
 
   /** Downloads the file if it has a URL, and checks its checksum. */
@@ -92,7 +101,9 @@ final class ImportInput implements AutoCloseable {
       download.get().fetch(display);
     } else if (expected.isPresent() && pipedChecksum().isEmpty()) {
       Path whole = path();
-      if (Files.exists(whole) && !Files.isRegularFile(whole) && !DiskSource.isBlockDevice(whole)) {
+      if (Files.exists(whole)
+          && !Files.isRegularFile(whole)
+          && !DiskFileRange.isBlockDevice(whole)) {
         throw CommandFailure.refused(
             "%s is no file or block device; use - for a pipe".formatted(whole));
       }
@@ -109,13 +120,17 @@ final class ImportInput implements AutoCloseable {
     }
   }
 
-  /** Whether downloaded bytes are on disk, so that repeating the command would resume the download. */
+  /**
+   * Whether downloaded bytes are on disk, so that repeating the command would resume the download.
+   */
   boolean hasDownloaded() {
-    return download.filter(Download::hasBytes).isPresent();
+    return download.filter(ResumableDownload::hasBytes).isPresent();
   }
 
   /**
-   * Caches the image digest of a downloaded file locally, so that the next run can skip the download. This is needed if the same content was first imported from another file, because the coordinator then does not know this file's checksum.
+   * Caches the image digest of a downloaded file locally, so that the next run can skip the
+   * download. This is needed if the same content was first imported from another file, because the
+   * coordinator then does not know this file's checksum.
    */
   void rememberDigest(ImportRequest request, ImageDigest digest) throws IOException {
     if (isCheckedDownload()) {
@@ -142,7 +157,8 @@ final class ImportInput implements AutoCloseable {
     if (download.isPresent()
         && expected.isEmpty()
         && failure.getCause() instanceof ImageRefusedException) {
-      // Delete the rejected file: without a checksum, the download may be corrupt, and the next run would reuse it.
+      // Delete the rejected file: without a checksum, the download may be corrupt, and the next run
+      // would reuse it.
       download.get().delete();
     }
     return address()

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
@@ -11,13 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** The lines that tell a user what the coordinator has decided about an import. */
-record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHints program) {
+record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHintFormatter program) {
   /** Returns the name with its version, such as {@code web:7}. */
   String version() {
     return answer.name() + answer.version().map(number -> ":" + number).orElse("");
   }
 
-  /** Returns the messages to print before the upload, for example that an earlier import is being continued. */
+  /**
+   * Returns the messages to print before the upload, for example that an earlier import is being
+   * continued.
+   */
   List<String> ofDecision() {
     List<String> lines = new ArrayList<>(answer.notices());
     if (answer.outcome().is(Outcome.CONTINUES)) {
@@ -27,7 +30,8 @@ record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHints p
           "%s has this content, so the import fills that version in region %s, with its label, description and tags"
               .formatted(version(), request.region()));
     } else if (answer.outcome().is(Outcome.NEW_VERSION)) {
-      // List other unfinished imports of this name, but do not cancel them: the user must judge whether they are abandoned or still
+      // List other unfinished imports of this name, but do not cancel them: the user must judge
+      // whether they are abandoned or still
       // uploading.
       for (UnfinishedImport other : answer.unfinished()) {
         lines.add(
@@ -42,7 +46,8 @@ record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHints p
   }
 
   /**
-   * Returns the "is up to date" message for an import of existing content. It lists the requested label, description or tags that were ignored.
+   * Returns the "is up to date" message for an import of existing content. It lists the requested
+   * label, description or tags that were ignored.
    */
   String ofUnchanged(ImageJson image) {
     List<String> ignored = new ArrayList<>();

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.argument.KeyChoice;
-import io.sealift.cli.argument.LabelOptions;
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.EncryptionKeyChoice;
+import io.sealift.cli.argument.ImageMetadataOptions;
 import io.sealift.cli.argument.RegionResolver;
-import io.sealift.cli.argument.TransferOption;
+import io.sealift.cli.argument.ResourceResolver;
+import io.sealift.cli.argument.TransferModeOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.input.Compression;
 import io.sealift.client.input.DiskInput;
@@ -46,7 +46,7 @@ final class ImportOptions {
               + " web:7, the file must equal that version, so no new version can result.")
   private @Nullable String name;
 
-  @Mixin private LabelOptions labels = new LabelOptions();
+  @Mixin private ImageMetadataOptions labels = new ImageMetadataOptions();
 
   @Option(
       names = "--label",
@@ -72,14 +72,20 @@ final class ImportOptions {
 
   @Mixin private BootOptions machine = new BootOptions();
 
-  @Mixin private TransferOption transfer = new TransferOption();
+  @Mixin private TransferModeOption transfer = new TransferModeOption();
 
-  /** Returns the transfer mode from {@code --transfer}, or else the default in the coordinator's response. */
+  /**
+   * Returns the transfer mode from {@code --transfer}, or else the default in the coordinator's
+   * response.
+   */
   TransferMode transfer(ImportAnswer answer) {
     return transfer.orDefault(answer.transfer().orElseThrow());
   }
 
-  /** Builds the import request from the options; the caller adds the disks and the base image later. Each run of the command gets a new idempotency token. */
+  /**
+   * Builds the import request from the options; the caller adds the disks and the base image later.
+   * Each run of the command gets a new idempotency token.
+   */
   ImportRequest request(ApiClient client, DiskInput file)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null && file.fileName().isEmpty()) {
@@ -97,7 +103,8 @@ final class ImportOptions {
         numbered.isPresent()
             ? RegionResolver.choose(client, Optional.ofNullable(region))
             : RegionResolver.forNewVersion(client, Optional.ofNullable(region), image);
-    KeyChoice choice = key == null ? KeyChoice.NONE : KeyChoice.of(client, chosen, key);
+    EncryptionKeyChoice choice =
+        key == null ? EncryptionKeyChoice.NONE : EncryptionKeyChoice.of(client, chosen, key);
     return machine
         .addTo(ImportRequestBuilder.builder())
         .requestToken("import-" + UUID.randomUUID())
@@ -118,7 +125,8 @@ final class ImportOptions {
   /**
    * Returns the id of the image that {@code --base} names.
    *
-   * @param mayContinue whether the command may be resuming an import; a missing base image is then no error
+   * @param mayContinue whether the command may be resuming an import; a missing base image is then
+   *     no error
    */
   Optional<String> baseId(
       ApiClient client, String chosenRegion, boolean mayContinue, Consumer<String> notes)
@@ -127,8 +135,8 @@ final class ImportOptions {
       return Optional.empty();
     }
     Optional<String> id =
-        new ObjectFinder(client)
-            .idOfOlderVersion(ObjectFinder.Kind.IMAGE, base, chosenRegion, mayContinue);
+        new ResourceResolver(client)
+            .idOfOlderVersion(ResourceResolver.Kind.IMAGE, base, chosenRegion, mayContinue);
     if (id.isEmpty()) {
       notes.accept(
           "--base: region %s has no single image \"%s\"; Sealift chooses the most similar one"

@@ -10,7 +10,7 @@ import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.TransferApi;
-import io.sealift.security.publisher.ImageStatement;
+import io.sealift.security.publisher.PublisherStatement;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -39,7 +39,8 @@ final class ImportSigner {
   }
 
   /**
-   * Whether the request matches an existing version that this SSH key has already signed. It can be called before the disks are hashed.
+   * Whether the request matches an existing version that this SSH key has already signed. It can be
+   * called before the disks are hashed.
    */
   boolean hasSigned(ImportRequest request) throws IOException, InterruptedException {
     return client
@@ -50,12 +51,12 @@ final class ImportSigner {
   }
 
   /**
-   * Signs and sends an import request, which must already contain the disks' digests. Signs again if another import has taken the version's
-   * number meanwhile.
+   * Signs and sends an import request, which must already contain the disks' digests. Signs again
+   * if another import has taken the version's number meanwhile.
    */
   ImportAnswer send(ImportRequest request, Sender sender)
       throws IOException, InterruptedException, CommandFailure {
-    ImageStatement statement = statement(request);
+    PublisherStatement statement = statement(request);
     for (int tries = 1; ; tries++) {
       String signature = key.sign(statement).armored();
       notes.accept(line(statement, key));
@@ -77,10 +78,12 @@ final class ImportSigner {
   }
 
   /**
-   * Checks the data that the coordinator asks to sign after it has refused a signature: only the version number may change, and only upwards.
-   * Otherwise a compromised head office could collect arbitrary signatures.
+   * Checks the data that the coordinator asks to sign after it has refused a signature: only the
+   * version number may change, and only upwards. Otherwise a compromised head office could collect
+   * arbitrary signatures.
    */
-  private ImageStatement after(ImageStatement refused, ImageStatement next) throws CommandFailure {
+  private PublisherStatement after(PublisherStatement refused, PublisherStatement next)
+      throws CommandFailure {
     String version = refused.name() + ":" + refused.version();
     if (next.version() <= refused.version()
         || !next.owner().equals(refused.owner())
@@ -94,7 +97,7 @@ final class ImportSigner {
     return next;
   }
 
-  private ImageStatement statement(ImportRequest request)
+  private PublisherStatement statement(ImportRequest request)
       throws IOException, InterruptedException, CommandFailure {
     ImportAnswer.ToSign next =
         client
@@ -110,10 +113,10 @@ final class ImportSigner {
           "--sign: the head office asks for the signature of another build than yours, which was"
               + " not made. Tell your administrator, because it may be compromised");
     }
-    return new ImageStatement(next.owner(), request.name(), next.version(), next.build());
+    return new PublisherStatement(next.owner(), request.name(), next.version(), next.build());
   }
 
-  static String line(ImageStatement statement, SigningKey key) {
+  static String line(PublisherStatement statement, SigningKey key) {
     return "signed %s/%s:%d (%s) with %s"
         .formatted(
             statement.owner(),

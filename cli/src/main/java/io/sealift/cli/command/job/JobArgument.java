@@ -1,6 +1,6 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.JobJson;
@@ -17,12 +17,12 @@ final class JobArgument {
   private String given = "";
 
   JobJson find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    return new ObjectFinder(client)
-        .find(ObjectFinder.Kind.JOB, given, Optional.empty())
+    return new ResourceResolver(client)
+        .find(ResourceResolver.Kind.JOB, given, Optional.empty())
         .as(JobJson.class);
   }
 
   String id(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    return new ObjectFinder(client).id(ObjectFinder.Kind.JOB, given, Optional.empty());
+    return new ResourceResolver(client).id(ResourceResolver.Kind.JOB, given, Optional.empty());
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.cli.argument.UrlPathIds;
+import io.sealift.cli.argument.UrlPathIdValidator;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code region accept-key-ring}: accepts that a region's missing keys, and the images encrypted with them, are lost for good. */
+/**
+ * {@code region accept-key-ring}: accepts that a region's missing keys, and the images encrypted
+ * with them, are lost for good.
+ */
 @Command(
     name = "accept-key-ring",
     description = {
@@ -34,7 +37,7 @@ public final class AcceptKeyRingCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
         client.call(
-            RecoveryApi.ACCEPT_KEY_RING.of(UrlPathIds.require("REGION", region)),
+            RecoveryApi.ACCEPT_KEY_RING.of(UrlPathIdValidator.require("REGION", region)),
             new AcceptKeyRing(!yes));
     AcceptStoreCommand.print(new OperationWaiter(this, client).await(begun), printout);
     if (!yes) {

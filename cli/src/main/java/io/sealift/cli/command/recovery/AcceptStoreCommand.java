@@ -1,6 +1,6 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.cli.argument.UrlPathIds;
+import io.sealift.cli.argument.UrlPathIdValidator;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.OperationWaiter;
 import io.sealift.cli.terminal.CommandOutput;
@@ -29,7 +29,7 @@ public final class AcceptStoreCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
-        client.call(RecoveryApi.ACCEPT_STORE.of(UrlPathIds.require("REGION", region)));
+        client.call(RecoveryApi.ACCEPT_STORE.of(UrlPathIdValidator.require("REGION", region)));
     print(new OperationWaiter(this, client).await(begun), printout);
     printout.line(
         "Start the region's agents again (in a trial, restart 'up'). Your rules then copy their"

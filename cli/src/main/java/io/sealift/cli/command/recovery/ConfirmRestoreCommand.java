@@ -31,7 +31,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code confirm-restore}: lists the access keys and shares that are suspended after a restore, and reactivates them with {@code --yes}.
+ * {@code confirm-restore}: lists the access keys and shares that are suspended after a restore, and
+ * reactivates them with {@code --yes}.
  */
 @Command(
     name = "confirm-restore",
@@ -84,7 +85,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     Confirmation confirmation = new Confirmation(Optional.of(except), Optional.empty());
     if (restore.confirmed() && (yes || except.isEmpty())) {
       if (!except.isEmpty()) {
-        // The restore is already confirmed. Send --except anyway, so that the coordinator reports an error if a listed key, share or region is active.
+        // The restore is already confirmed. Send --except anyway, so that the coordinator reports
+        // an error if a listed key, share or region is active.
         client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
       }
       printout.line("No restore waits for a confirmation.");
@@ -125,11 +127,14 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Confirms the restore in two steps: first readmits the sites, then reactivates access keys and shares. In between, the sites can prove which keys were revoked after the backup, so that these keys never work again.
+   * Confirms the restore in two steps: first readmits the sites, then reactivates access keys and
+   * shares. In between, the sites can prove which keys were revoked after the backup, so that these
+   * keys never work again.
    */
   private RestoreJson confirm(ApiClient client, RestoreJson restore)
       throws IOException, InterruptedException {
-    // Readmit the sites in a separate first step only if the coordinator supports that. Older coordinators do not, and send no "doubtful" list.
+    // Readmit the sites in a separate first step only if the coordinator supports that. Older
+    // coordinators do not, and send no "doubtful" list.
     boolean sitesFirst = restore.doubtful().isPresent() && !restore.suspendedRegions().isEmpty();
     client.call(
         RecoveryApi.CONFIRM_RESTORE,
@@ -143,7 +148,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Waits until the sites that were suspended by the restore have reported their images. Until then, imports skip version numbers, because a site may have unknown versions.
+   * Waits until the sites that were suspended by the restore have reported their images. Until
+   * then, imports skip version numbers, because a site may have unknown versions.
    */
   private RestoreJson awaitSites(ApiClient client, List<RegionId> suspended)
       throws IOException, InterruptedException {
@@ -173,14 +179,17 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Appends a cell to each table row that says whether its access key, share or rule may have been revoked after the backup.
- * @param column the index of the cell with the name of the key, share or rule
+   * Appends a cell to each table row that says whether its access key, share or rule may have been
+   * revoked after the backup.
+   *
+   * @param column the index of the cell with the name of the key, share or rule
    */
   private static List<List<String>> marked(
       List<List<String>> rows, int column, RestoreJson restore) {
     List<List<String>> marked = new ArrayList<>();
     for (List<String> row : rows) {
-      // An older coordinator cannot tell what was revoked after the backup, and sends no list. Then mark every row as doubtful.
+      // An older coordinator cannot tell what was revoked after the backup, and sends no list. Then
+      // mark every row as doubtful.
       boolean isDoubtful =
           restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
       marked.add(

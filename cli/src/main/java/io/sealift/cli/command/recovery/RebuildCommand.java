@@ -1,7 +1,7 @@
 package io.sealift.cli.command.recovery;
 
 import io.sealift.cli.argument.RegionResolver;
-import io.sealift.cli.argument.UrlPathIds;
+import io.sealift.cli.argument.UrlPathIdValidator;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
@@ -77,7 +77,7 @@ public final class RebuildCommand extends ClientCommand {
     Map<String, OperationAccepted> begun = new LinkedHashMap<>();
     Map<String, CommandFailure> failed = new LinkedHashMap<>();
     for (String region : wanted(client)) {
-      UrlPathIds.require("REGION", region);
+      UrlPathIdValidator.require("REGION", region);
       try {
         begun.put(region, client.call(RecoveryApi.REBUILD_REGION.of(region), request));
       } catch (RestFailure e) {
@@ -133,7 +133,8 @@ public final class RebuildCommand extends ClientCommand {
   }
 
   /**
-   * Merges the regions' failures into one, with a line for each. The exit code is {@code FAILED} unless all failures have the same code.
+   * Merges the regions' failures into one, with a line for each. The exit code is {@code FAILED}
+   * unless all failures have the same code.
    */
   private static CommandFailure together(Map<String, CommandFailure> failed) {
     List<ExitCode> codes =

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.client.StoredBackups;
+import io.sealift.client.BackupDownloader;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.ReadableTime;
@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region's key ring from a backup, prepared for a machine that joins the region. It is re-encrypted under a one-time key that appears only in the printed {@code sealift join} command, so the recovery key never leaves the administrator's machine.
+ * A region's key ring from a backup, prepared for a machine that joins the region. It is
+ * re-encrypted under a one-time key that appears only in the printed {@code sealift join} command,
+ * so the recovery key never leaves the administrator's machine.
  *
  * @param file the re-encrypted key ring, in Base64
  */
@@ -26,7 +28,7 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
    * Re-encrypts the region's newest key ring backup up to {@code at}. Without a time, it prefers a
    * backup of the ring in use.
    */
-  static KeyRingHandover of(StoredBackups backups, RegionId region, Optional<Instant> at)
+  static KeyRingHandover of(BackupDownloader backups, RegionId region, Optional<Instant> at)
       throws IOException, InterruptedException, CommandFailure {
     List<BackupFileJson> files =
         backups
@@ -52,8 +54,10 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
     try {
       label = backups.open(chosen, content);
     } catch (IOException e) {
-      // Decryption has failed, usually because of a wrong recovery key, so report that if it applies. Checking earlier would reject a replaced recovery key that still opens this backup.
-      StoredBackups unused = backups.requireCurrentKey();
+      // Decryption has failed, usually because of a wrong recovery key, so report that if it
+      // applies. Checking earlier would reject a replaced recovery key that still opens this
+      // backup.
+      BackupDownloader unused = backups.requireCurrentKey();
       throw e;
     }
     RecoveryKey key = RecoveryKey.generate();
@@ -64,8 +68,8 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
   }
 
   /**
-   * Appends the one-time key that decrypts this key ring to a join token. The joining machine never sends this suffix to the
-   * coordinator.
+   * Appends the one-time key that decrypts this key ring to a join token. The joining machine never
+   * sends this suffix to the coordinator.
    */
   SiteApi.JoinTokenJson addTo(SiteApi.JoinTokenJson token) {
     String text = token.token() + key.tokenSuffix();

@@ -20,7 +20,8 @@ public final class LinkTable {
   private LinkTable() {}
 
   /**
-   * Prints a table with a row for each link. Failed links with the same source region and state are merged into one row, and so are unused links if the table is long.
+   * Prints a table with a row for each link. Failed links with the same source region and state are
+   * merged into one row, and so are unused links if the table is long.
    */
   public static void print(List<LinkJson> links, CommandOutput printout) {
     Map<List<Object>, List<LinkJson>> groups = new LinkedHashMap<>();

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ListFilter;
@@ -17,7 +17,8 @@ public final class ImageNameLookup {
   /**
    * Fetches the versions and the replication rule of one of the user's image names.
    *
-   * @param newest how many of the newest versions to return; the latest released version is always included
+   * @param newest how many of the newest versions to return; the latest released version is always
+   *     included
    */
   public static Optional<NameJson> find(ApiClient client, String name, int newest)
       throws IOException, InterruptedException {
@@ -27,16 +28,16 @@ public final class ImageNameLookup {
   }
 
   /**
-   * Converts an image argument from the command line for the API: expands an id prefix, and leaves a name
-   * unchanged.
+   * Converts an image argument from the command line for the API: expands an id prefix, and leaves
+   * a name unchanged.
    */
   static String reference(ApiClient client, String given)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectFinder finder = new ObjectFinder(client);
-    if (ObjectFinder.Kind.IMAGE.hasIdForm(given) && find(client, given, 1).isEmpty()) {
-      return finder.id(ObjectFinder.Kind.IMAGE, given, Optional.empty());
+    ResourceResolver finder = new ResourceResolver(client);
+    if (ResourceResolver.Kind.IMAGE.hasIdForm(given) && find(client, given, 1).isEmpty()) {
+      return finder.id(ResourceResolver.Kind.IMAGE, given, Optional.empty());
     }
-    finder.requireNoIdBeginsWith(ObjectFinder.Kind.IMAGE, given);
+    finder.requireNoIdBeginsWith(ResourceResolver.Kind.IMAGE, given);
     return given;
   }
 }

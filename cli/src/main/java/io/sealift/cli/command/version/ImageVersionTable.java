@@ -1,16 +1,16 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.cli.terminal.DisplayText;
-import io.sealift.cli.terminal.ReleaseSummary;
+import io.sealift.cli.terminal.SoftwareReleaseSummary;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.Plurals;
 import io.sealift.model.ReadableTime;
-import io.sealift.protocol.api.FollowApi.FollowerJson;
-import io.sealift.protocol.api.FollowApi.FollowerState;
+import io.sealift.protocol.api.HostReportApi.FollowerJson;
+import io.sealift.protocol.api.HostReportApi.FollowerState;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.NameJson.RuleRegion;
@@ -30,7 +30,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The table of {@code image list}: a row for each version, and a column for each region. Notes on replication rules, hosts and delayed copies follow below it.
+ * The table of {@code image list}: a row for each version, and a column for each region. Notes on
+ * replication rules, hosts and delayed copies follow below it.
  */
 final class ImageVersionTable {
 
@@ -233,7 +234,7 @@ final class ImageVersionTable {
                 .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
       }
     }
-    ReleaseSummary programs = new ReleaseSummary();
+    SoftwareReleaseSummary programs = new SoftwareReleaseSummary();
     hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
     notes.addAll(programs.ofHosts(columns));
   }
@@ -265,7 +266,8 @@ final class ImageVersionTable {
         (images, names) -> notes.add(images + " is shared with " + String.join(", ", names)));
   }
 
-  private static void addReasons(Row row, List<String> notes, CommandHints program, Instant now) {
+  private static void addReasons(
+      Row row, List<String> notes, CommandHintFormatter program, Instant now) {
     String name = row.name() + ":" + row.version().version();
     if (row.version().deleteAt().isPresent()) {
       notes.add(

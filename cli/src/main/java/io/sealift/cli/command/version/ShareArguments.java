@@ -1,6 +1,6 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ImageName;
@@ -55,11 +55,11 @@ final class ShareArguments {
     if (region == null) {
       return ImageNameLookup.reference(client, name);
     }
-    if (!ImageName.hasVersion(name) && !ObjectFinder.Kind.IMAGE.hasIdForm(name)) {
+    if (!ImageName.hasVersion(name) && !ResourceResolver.Kind.IMAGE.hasIdForm(name)) {
       throw CommandFailure.usage(
           "--region: needs a version, as %s:latest; a share of all versions holds in all regions"
               .formatted(name));
     }
-    return new ObjectFinder(client).id(ObjectFinder.Kind.IMAGE, name, Optional.of(region));
+    return new ResourceResolver(client).id(ResourceResolver.Kind.IMAGE, name, Optional.of(region));
   }
 }

@@ -1,7 +1,7 @@
 package io.sealift.cli.command.version;
 
 import io.sealift.client.ImageNames;
-import io.sealift.client.site.SiteCatalog;
+import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.VersionJson;
@@ -17,9 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the data for {@code image list} from one site's catalogue, for use without a coordinator. It lacks replication rules, pins and running copies, which sites do not know.
+ * Builds the data for {@code image list} from one site's catalogue, for use without a coordinator.
+ * It lacks replication rules, pins and running copies, which sites do not know.
  */
-record SiteImageListing(SiteCatalog site, Optional<String> search) {
+record SiteImageListing(SiteImageCatalog site, Optional<String> search) {
   List<ImageJson> images(boolean isShared) {
     return entries(isShared).filter(this::isFound).map(SiteImage::image).toList();
   }

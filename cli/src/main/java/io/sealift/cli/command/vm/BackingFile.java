@@ -5,7 +5,7 @@ import io.sealift.client.ImageNames;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.NbdClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.serve.NbdDisks;
+import io.sealift.client.serve.ImageNbdExports;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
@@ -15,13 +15,18 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The qcow2 backing file of a linked disk: an NBD export of a running {@code sealift image serve}. */
+/**
+ * The qcow2 backing file of a linked disk: an NBD export of a running {@code sealift image serve}.
+ */
 record BackingFile(NbdAddress export, long sizeBytes) {
   private static final int SECTOR_BYTES = 512;
 
-  /** Returns the NBD export for disk {@code number} of the image, after checking that the socket serves it. */
+  /**
+   * Returns the NBD export for disk {@code number} of the image, after checking that the socket
+   * serves it.
+   */
   static BackingFile at(Path socket, ImageJson image, int number) throws CommandFailure {
-    NbdAddress export = new NbdAddress(NbdDisks.pinnedName(image, number), socket);
+    NbdAddress export = new NbdAddress(ImageNbdExports.pinnedName(image, number), socket);
     long sizeBytes = image.disks().get(number).sizeBytes();
     // QEMU 7.2 crashes in blockpull if the backing file ends within a sector.
     if (sizeBytes % SECTOR_BYTES != 0) {
@@ -35,7 +40,8 @@ record BackingFile(NbdAddress export, long sizeBytes) {
 
   private static void requireServed(NbdAddress export, ImageJson image, long sizeBytes)
       throws CommandFailure {
-    // Check that the server is Sealift's by also requesting an export that does not exist. Other NBD servers accept any export name.
+    // Check that the server is Sealift's by also requesting an export that does not exist. Other
+    // NBD servers accept any export name.
     Optional<String> problem =
         problem(export, sizeBytes)
             .or(
@@ -59,7 +65,8 @@ record BackingFile(NbdAddress export, long sizeBytes) {
   }
 
   /**
-   * Connects to the NBD export, and returns why it is unusable, or empty if it works. There is no timeout, because the server may have to wait for the source region of a running copy.
+   * Connects to the NBD export, and returns why it is unusable, or empty if it works. There is no
+   * timeout, because the server may have to wait for the source region of a running copy.
    */
   private static Optional<String> problem(NbdAddress export, long sizeBytes) {
     try (SymlinkSafeFile socket = SymlinkSafeFile.of(export.socket().toAbsolutePath());

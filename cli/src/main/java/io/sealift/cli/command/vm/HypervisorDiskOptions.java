@@ -15,7 +15,10 @@ import java.util.UUID;
  */
 record HypervisorDiskOptions(
     Path file, UUID diskId, boolean isLinked, Optional<String> keyCommand) {
-  /** Returns the shell commands that store the disk's passphrase as an ephemeral libvirt secret, which stays in memory only. */
+  /**
+   * Returns the shell commands that store the disk's passphrase as an ephemeral libvirt secret,
+   * which stays in memory only.
+   */
   List<String> libvirtSecret() {
     return keyCommand
         .map(
@@ -36,13 +39,15 @@ record HypervisorDiskOptions(
       settings.add("source/encryption/secret/@uuid=" + diskId);
     }
     if (isLinked) {
-      // Pause the VM on I/O errors, so that it survives a restart of the image server. QEMU's NBD option reconnect-delay would do that, but libvirt drops it.
+      // Pause the VM on I/O errors, so that it survives a restart of the image server. QEMU's NBD
+      // option reconnect-delay would do that, but libvirt drops it.
       settings.add("driver/@error_policy=stop");
       settings.add("driver/@rerror_policy=stop");
     }
     StringBuilder disk =
         new StringBuilder("path=" + file.toString().replaceAll("[,'\"\\\\]", "\\\\$0"));
-    // Set driver.type explicitly: for an existing file, virt-install ignores format=, and may take the file as raw.
+    // Set driver.type explicitly: for an existing file, virt-install ignores format=, and may take
+    // the file as raw.
     disk.append(",driver.name=qemu,driver.type=qcow2,bus=virtio");
     for (int i = 0; i < settings.size(); i++) {
       disk.append(",xpath%d.set=./%s".formatted(i + 1, settings.get(i)));

@@ -3,7 +3,7 @@ package io.sealift.cli.command.vm;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.format.VmDiskWriter;
 import io.sealift.client.nbd.NbdAddress;
-import io.sealift.client.nbd.PrivateNbdServer;
+import io.sealift.client.nbd.SingleClientNbdServer;
 import io.sealift.client.remote.RemoteDisk;
 import io.sealift.client.transfer.TransferProgress;
 import io.sealift.model.FailureCode;
@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a region's disk into a local file by serving it to {@code qemu-img} over NBD. Tracks the progress, and keeps the first read error for the error message.
- * Thread-safe.
+ * Copies a region's disk into a local file by serving it to {@code qemu-img} over NBD. Tracks the
+ * progress, and keeps the first read error for the error message. Thread-safe.
  */
 final class RemoteDiskCopier implements FileDisk.SparseFile {
   private final RemoteDisk disk;
@@ -29,7 +29,7 @@ final class RemoteDiskCopier implements FileDisk.SparseFile {
   void writeTo(VmDiskWriter writer, TransferProgress progress)
       throws IOException, InterruptedException, FailureException {
     long total = dataBytes();
-    try (PrivateNbdServer server = new PrivateNbdServer(this)) {
+    try (SingleClientNbdServer server = new SingleClientNbdServer(this)) {
       try {
         writer.copy(
             new NbdAddress("", server.socket()),

@@ -30,7 +30,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A VM's qcow2 file, and the metadata in its sidecar file {@code FILE.key}. The sidecar file is not secret, because it holds the passphrase only in encrypted form.
+ * A VM's qcow2 file, and the metadata in its sidecar file {@code FILE.key}. The sidecar file is not
+ * secret, because it holds the passphrase only in encrypted form.
  *
  * @param path the qcow2 file's path as the user typed it
  */
@@ -55,7 +56,10 @@ record VmDiskFile(Path path, KeyFile content) {
       Optional<DiskDigest> digest,
       Optional<DiskKey> wrapped) {}
 
-  /** Returns the path of a VM's disk {@code number}: {@code NAME.qcow2} for the system disk (0), then {@code NAME-disk1.qcow2}, and so on. */
+  /**
+   * Returns the path of a VM's disk {@code number}: {@code NAME.qcow2} for the system disk (0),
+   * then {@code NAME-disk1.qcow2}, and so on.
+   */
   static Path pathOf(Path system, int number) {
     return Path.of(
         ImageNames.diskName(system.toString().replaceFirst("\\.qcow2$", ""), number) + ".qcow2");
@@ -93,7 +97,10 @@ record VmDiskFile(Path path, KeyFile content) {
         PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
   }
 
-  /** Atomically rewrites {@code FILE.key} to refer to {@code image}, which is another copy of the same version. */
+  /**
+   * Atomically rewrites {@code FILE.key} to refer to {@code image}, which is another copy of the
+   * same version.
+   */
   VmDiskFile moveTo(ImageJson image) throws IOException {
     KeyFile moved =
         new KeyFile(
@@ -116,7 +123,8 @@ record VmDiskFile(Path path, KeyFile content) {
 
   /** Whether the disk has a backing file. It takes no lock, so a VM may run. */
   boolean isLinked() throws IOException, CommandFailure {
-    // The qcow2 header begins with the magic number, the version and the offset of the backing file's
+    // The qcow2 header begins with the magic number, the version and the offset of the backing
+    // file's
     // name.
     int length = 2 * Long.BYTES;
     try (InputStream input = SymlinkSafeFile.newInputStream(path)) {

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.ImageId;
@@ -72,6 +72,6 @@ record VmDiskPrinter(CommandLine.Model.CommandSpec spec, CommandOutput printout)
    * Returns the {@code disk key} command line, with the options that select the current cluster.
    */
   private String keyCommand(Path disk) {
-    return CommandHints.of(spec).command("disk key", disk);
+    return CommandHintFormatter.of(spec).command("disk key", disk);
   }
 }

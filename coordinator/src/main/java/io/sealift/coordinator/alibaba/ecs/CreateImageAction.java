@@ -1,13 +1,13 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
-import io.sealift.coordinator.rules.CreateImageRules;
+import io.sealift.coordinator.rules.CreateImageValidator;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,13 +19,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** {@code CreateImage}: creates an image from one snapshot, or from a snapshot for each disk. */
-record CreateImageAction(EcsServices services) {
+record CreateImageAction(EcsActionContext services) {
   private static final String SECURE_BOOT = "SecureBootOptions.SecureBootSupport";
   private static final String SYSTEM_DEVICE = "/dev/xvda";
   private static final Pattern SIZE = Pattern.compile("[1-9][0-9]{0,4}");
   private static final Pattern DEVICE = Pattern.compile("/dev/xvd[a-z]");
 
-  void addTo(ProductActions actions) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .change("CreateImage", this::create)
         .required("RegionId")
@@ -65,13 +65,13 @@ record CreateImageAction(EcsServices services) {
             given.text("ImageName"),
             given.text("Description"),
             given.text("ResourceGroupId"),
-            EcsServices.tags(given),
+            EcsActionContext.tags(given),
             traits(given),
             services.token(given));
     if (call.isDryRun()) {
       throw services.dryRun(
           state ->
-              CreateImageRules.create(
+              CreateImageValidator.create(
                   state, services.policy(), call.account(), request, call.now()));
     }
     return call.send(new CreateImage(request), id -> new ResponseFields().put("ImageId", id));
@@ -134,7 +134,8 @@ record CreateImageAction(EcsServices services) {
           "InvalidParameter",
           "SnapshotId must be the system disk of DiskDeviceMapping, or be left out.");
     }
-    // Insert each data disk that has a device name at its index (/dev/xvdb is first). Disks without a device name take the remaining places.
+    // Insert each data disk that has a device name at its index (/dev/xvdb is first). Disks without
+    // a device name take the remaining places.
     dataByDevice.forEach((device, id) -> data.add(Math.min(dataIndex(device), data.size()), id));
     system.addAll(data);
     return system;
@@ -144,13 +145,14 @@ record CreateImageAction(EcsServices services) {
     return Math.max(0, device.charAt(device.length() - 1) - 'b');
   }
 
-  // Refuses a requested disk size that differs from the snapshot's size. An unknown snapshot passes here, because the engine refuses it later.
+  // Refuses a requested disk size that differs from the snapshot's size. An unknown snapshot passes
+  // here, because the engine refuses it later.
   private void requireSize(RpcCall call, String snapshotId, String gibibytes) {
     Optional<String> own =
         services
             .read(state -> state.snapshot(snapshotId))
             .filter(snapshot -> snapshot.account().equals(call.account()))
-            .map(snapshot -> ImageFields.gibibytes(snapshot.geometry().sizeBytes()))
+            .map(snapshot -> ImageResponseMapper.gibibytes(snapshot.geometry().sizeBytes()))
             .map(String::valueOf);
     if (own.isPresent() && !own.get().equals(gibibytes)) {
       throw noSize();

@@ -2,12 +2,12 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
@@ -15,8 +15,8 @@ import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 
 /** {@code DescribeImages} and {@code DescribeImageFromFamily}. */
-record DescribeImageActions(EcsServices services) {
-  void addTo(ProductActions actions) {
+record DescribeImageActions(EcsActionContext services) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .read("DescribeImages", this::describe)
         .required("RegionId")
@@ -59,7 +59,7 @@ record DescribeImageActions(EcsServices services) {
     RegionId region = services.region(call.parameters());
     ImageFilter filter = ImageFilter.of(call.parameters(), region, call.account());
     if (call.isDryRun()) {
-      throw EcsServices.dryRunPassed();
+      throw EcsActionContext.dryRunPassed();
     }
     return services.read(state -> page(state, call, region, filter));
   }
@@ -69,7 +69,7 @@ record DescribeImageActions(EcsServices services) {
     List<Image> found = filter.images(state);
     List<Image> all =
         call.identity().scope().map(scope -> scope.select(call.account(), found)).orElse(found);
-    String scope = EcsServices.listOf("images", call.account(), region);
+    String scope = EcsActionContext.listOf("images", call.account(), region);
     Paging.Page<Image> page =
         Paging.byTokenOrNumber(call.parameters(), scope, all, DescribeImageActions::place);
     page.head().put("RegionId", region.value());
@@ -80,8 +80,8 @@ record DescribeImageActions(EcsServices services) {
     return new PageToken(image.createdAt(), image.imageId().value());
   }
 
-  private ImageFields fields(ClusterState state, RpcCall call) {
-    return new ImageFields(state, services.progress(), call.account(), call.now());
+  private ImageResponseMapper fields(ClusterState state, RpcCall call) {
+    return new ImageResponseMapper(state, services.progress(), call.account(), call.now());
   }
 
   private ResponseFields fromFamily(RpcCall call) {
@@ -96,7 +96,7 @@ record DescribeImageActions(EcsServices services) {
     return new ImageVersions(state, new ImageNameId(call.account(), name))
         .latestIn(region)
         .filter(call.identity()::covers)
-        .filter(image -> ImageStatuses.of(state, image) == ImageStatus.AVAILABLE)
+        .filter(image -> ImageStatusResolver.of(state, image) == ImageStatus.AVAILABLE)
         .map(image -> fields(state, call).of(image).put("ImageFamily", name))
         .map(image -> new ResponseFields().put("Image", image))
         .orElseGet(ResponseFields::new);

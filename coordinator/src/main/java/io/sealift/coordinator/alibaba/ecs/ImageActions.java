@@ -1,8 +1,8 @@
 package io.sealift.coordinator.alibaba.ecs;
 
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -14,9 +14,9 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.rules.CopyRules;
-import io.sealift.coordinator.rules.DeletionRules;
-import io.sealift.coordinator.rules.ImageRules;
+import io.sealift.coordinator.rules.CopyRequestValidator;
+import io.sealift.coordinator.rules.DeletionValidator;
+import io.sealift.coordinator.rules.ImageChangeValidator;
 import io.sealift.coordinator.state.Share;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.CopyRequest;
@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Copies, deletes, changes and shares images, and cancels copies. */
-record ImageActions(EcsServices services) {
-  void addTo(ProductActions actions) {
+record ImageActions(EcsActionContext services) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .change("CopyImage", this::copy)
         .forbiddenAs("Forbbiden", "User not authorized to operate on the specified resource.")
@@ -92,7 +92,7 @@ record ImageActions(EcsServices services) {
             call.parameters().flag("Force"));
     if (call.isDryRun()) {
       throw services.dryRun(
-          state -> DeletionRules.requireDeletableImage(state, call.account(), command));
+          state -> DeletionValidator.requireDeletableImage(state, call.account(), command));
     }
     return call.send(command);
   }
@@ -112,7 +112,7 @@ record ImageActions(EcsServices services) {
             given.text("Features.NvmeSupport"),
             given.text("Features.ImdsSupport"));
     if (call.isDryRun()) {
-      throw services.dryRun(state -> ImageRules.modify(state, call.account(), change));
+      throw services.dryRun(state -> ImageChangeValidator.modify(state, call.account(), change));
     }
     return call.send(new ModifyImage(change));
   }
@@ -133,7 +133,8 @@ record ImageActions(EcsServices services) {
             given.list("RemoveAccount"));
     if (call.isDryRun()) {
       throw services.dryRun(
-          state -> ImageRules.checkShare(state, services.policy(), call.account(), command));
+          state ->
+              ImageChangeValidator.checkShare(state, services.policy(), call.account(), command));
     }
     return call.send(command);
   }
@@ -142,7 +143,7 @@ record ImageActions(EcsServices services) {
     RegionId region = services.region(call.parameters());
     String id = call.required("ImageId");
     if (call.isDryRun()) {
-      throw EcsServices.dryRunPassed();
+      throw EcsActionContext.dryRunPassed();
     }
     List<Share> shares =
         services
@@ -179,7 +180,7 @@ record ImageActions(EcsServices services) {
             given.text("DestinationImageName"),
             given.text("DestinationDescription"),
             given.text("ResourceGroupId"),
-            Optional.of(EcsServices.tags(given)),
+            Optional.of(EcsActionContext.tags(given)),
             Optional.empty(),
             given.text("BaseImageId"));
     CopyRequest request =
@@ -191,7 +192,8 @@ record ImageActions(EcsServices services) {
     if (call.isDryRun()) {
       throw services.dryRun(
           state ->
-              new CopyRules(state, services.policy(), 1, call.account()).check(request, options));
+              new CopyRequestValidator(state, services.policy(), 1, call.account())
+                  .check(request, options));
     }
     return call.send(
         new SubmitCopy(request, options),

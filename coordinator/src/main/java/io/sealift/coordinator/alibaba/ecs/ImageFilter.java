@@ -7,7 +7,7 @@ import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Selects images for {@code DescribeImages}. {@link ImageIndex} filters by ownership (own or shared) and status. All other conditions are tested on each image.
+ * Selects images for {@code DescribeImages}. {@link ImageIndex} filters by ownership (own or
+ * shared) and status. All other conditions are tested on each image.
  */
 final class ImageFilter {
   private static final Set<String> OWNERS = Set.of("system", "self", "others", "marketplace");
@@ -36,7 +37,10 @@ final class ImageFilter {
   private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
   private final SearchConditions<Image> tests = new SearchConditions<>();
 
-  /** The requested {@code ImageFamily} or {@code ImageName}, if the request has no {@code ImageOwnerAlias}. */
+  /**
+   * The requested {@code ImageFamily} or {@code ImageName}, if the request has no {@code
+   * ImageOwnerAlias}.
+   */
   private Optional<String> bareName = Optional.empty();
 
   private ImageFilter(AccountId viewer, RegionId region, List<String> ids) {
@@ -75,7 +79,9 @@ final class ImageFilter {
   }
 
   /**
-   * Chooses whether to search the caller's own images, shared images or both. If one of the caller's images matches the searched name, shared images are excluded. Otherwise an attacker could get an image into the result by sharing it under that name.
+   * Chooses whether to search the caller's own images, shared images or both. If one of the
+   * caller's images matches the searched name, shared images are excluded. Otherwise an attacker
+   * could get an image into the result by sharing it under that name.
    */
   private Set<Relation> searched(ClusterState state) {
     return bareName
@@ -89,7 +95,7 @@ final class ImageFilter {
 
   private boolean isSeen(ClusterState state, Image image) {
     return image.region().equals(region)
-        && statuses.contains(ImageStatuses.listed(state, image))
+        && statuses.contains(ImageStatusResolver.listed(state, image))
         && state.images().relation(viewer, image).filter(relations::contains).isPresent();
   }
 
@@ -128,7 +134,7 @@ final class ImageFilter {
     tests.add(
         ownerId,
         (state, image, number) ->
-            Long.toString(ImageFields.accountNumber(image.account())).equals(number)
+            Long.toString(ImageResponseMapper.accountNumber(image.account())).equals(number)
                 || image.account().value().equals(number));
   }
 
@@ -142,10 +148,10 @@ final class ImageFilter {
       wanted.add("Available");
     }
     if (!wanted.isEmpty() && !wanted.contains("ALL")) {
-      statuses.removeIf(status -> !wanted.contains(ImageFields.status(status)));
+      statuses.removeIf(status -> !wanted.contains(ImageResponseMapper.status(status)));
     }
     usable.ifPresent(
-        value -> statuses.removeIf(status -> ImageFields.USABLE.contains(status) != value));
+        value -> statuses.removeIf(status -> ImageResponseMapper.USABLE.contains(status) != value));
   }
 
   private void names(RpcParameters given) {

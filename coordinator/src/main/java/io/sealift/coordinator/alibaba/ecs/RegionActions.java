@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.model.RegionId;
@@ -10,8 +10,8 @@ import io.sealift.model.RegionId;
  * {@code DescribeRegions}: lists every region of the cluster. A region without a running agent is
  * shown as sold out.
  */
-record RegionActions(EcsServices services) {
-  void addTo(ProductActions actions) {
+record RegionActions(EcsActionContext services) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .read("DescribeRegions", this::describe)
         .honoured("AcceptLanguage", "ResourceType", "InstanceChargeType");

@@ -13,7 +13,10 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/** The filters of an image or snapshot search that have no index, and so are tested on each item. An item must meet all of them. */
+/**
+ * The filters of an image or snapshot search that have no index, and so are tested on each item. An
+ * item must meet all of them.
+ */
 final class SearchConditions<T> {
   /** Compares an item with the value of a parameter. */
   interface ItemPredicate<T, V> {
@@ -27,14 +30,20 @@ final class SearchConditions<T> {
     given.ifPresent(wanted -> tests.add((state, item) -> test.passes(state, item, wanted)));
   }
 
-  /** Makes the search match nothing if {@code isAsked}. Used for filters on ECS features that Sealift lacks. */
+  /**
+   * Makes the search match nothing if {@code isAsked}. Used for filters on ECS features that
+   * Sealift lacks.
+   */
   void noneIf(boolean isAsked) {
     if (isAsked) {
       tests.add((state, item) -> false);
     }
   }
 
-  /** Adds a condition for a {@code Filter.N} parameter with the key {@code CreationStartTime} or {@code CreationEndTime}. Returns false for any other key. */
+  /**
+   * Adds a condition for a {@code Filter.N} parameter with the key {@code CreationStartTime} or
+   * {@code CreationEndTime}. Returns false for any other key.
+   */
   boolean addTime(RpcParameters filter, Function<T, Instant> createdAt) {
     String key = filter.text("Key").orElse("");
     String value = filter.text("Value").orElse("");
@@ -48,11 +57,14 @@ final class SearchConditions<T> {
     return true;
   }
 
-  /** Requires items to have all tags in the request's {@code Tag.N} parameters. An empty value matches every value. */
+  /**
+   * Requires items to have all tags in the request's {@code Tag.N} parameters. An empty value
+   * matches every value.
+   */
   void addTags(RpcParameters given, BiFunction<ClusterState, T, Map<String, String>> tagsOf) {
-    Map<String, String> tags = EcsServices.wantedTags(given);
+    Map<String, String> tags = EcsActionContext.wantedTags(given);
     if (!tags.isEmpty()) {
-      tests.add((state, item) -> EcsServices.hasTags(tagsOf.apply(state, item), tags));
+      tests.add((state, item) -> EcsActionContext.hasTags(tagsOf.apply(state, item), tags));
     }
   }
 

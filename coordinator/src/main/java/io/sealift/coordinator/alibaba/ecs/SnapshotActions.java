@@ -2,8 +2,8 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
@@ -22,13 +22,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Lists, creates, copies, changes and deletes snapshots. */
-record SnapshotActions(EcsServices services) {
+record SnapshotActions(EcsActionContext services) {
 
   static boolean isEncrypted(Snapshot snapshot) {
     return !snapshot.keyReference().equals(KeyReference.DEFAULT);
   }
 
-  void addTo(ProductActions actions) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .read("DescribeSnapshots", this::describe)
         .required("RegionId")
@@ -100,16 +100,17 @@ record SnapshotActions(EcsServices services) {
     RegionId region = services.region(given);
     SnapshotFilter filter = SnapshotFilter.of(given, region, call.account());
     if (call.isDryRun()) {
-      throw EcsServices.dryRunPassed();
+      throw EcsActionContext.dryRunPassed();
     }
     return services.read(state -> answer(state, call, filter));
   }
 
   private ResponseFields answer(ClusterState state, RpcCall call, SnapshotFilter filter) {
     List<Snapshot> all = filter.snapshots(state);
-    SnapshotFields fields = new SnapshotFields(state, services.progress(), call.now());
+    SnapshotResponseMapper fields =
+        new SnapshotResponseMapper(state, services.progress(), call.now());
     RpcParameters given = call.parameters();
-    String scope = EcsServices.listOf("snapshots", call.account(), services.region(given));
+    String scope = EcsActionContext.listOf("snapshots", call.account(), services.region(given));
     Paging.Page<Snapshot> page = Paging.byTokenOrNumber(given, scope, all, SnapshotActions::place);
     if (!Paging.isByToken(given)) {
       page.head().put("NextToken", "");
@@ -132,7 +133,7 @@ record SnapshotActions(EcsServices services) {
             given.text("DestinationSnapshotName"),
             given.text("DestinationSnapshotDescription"),
             Optional.empty(),
-            Optional.of(EcsServices.tags(given)),
+            Optional.of(EcsActionContext.tags(given)),
             retention(given),
             given.text("BaseSnapshotId"));
     CopyRequest request =
@@ -161,7 +162,7 @@ record SnapshotActions(EcsServices services) {
             given.text("Description"),
             given.text("ResourceGroupId"),
             retention(given),
-            EcsServices.tags(given),
+            EcsActionContext.tags(given),
             services.token(given));
     return call.send(new CreateSnapshot(request), SnapshotActions::snapshot);
   }

@@ -100,17 +100,17 @@ final class SnapshotFilter {
             "all");
     tests.add(
         status.filter(word -> !word.equals("all")),
-        (state, snapshot, word) -> SnapshotFields.status(state, snapshot).equals(word));
+        (state, snapshot, word) -> SnapshotResponseMapper.status(state, snapshot).equals(word));
     Optional<String> type =
         given.oneOf(
             "SnapshotType", notFound("InvalidSnapshotType.NotFound"), "auto", "user", "all");
     tests.noneIf(type.equals(Optional.of("auto")));
     tests.add(
         given.oneOf("SourceDiskType", notFound("InvalidSourceDiskType"), "system", "data"),
-        (state, snapshot, word) -> SnapshotFields.diskType(state, snapshot).equals(word));
+        (state, snapshot, word) -> SnapshotResponseMapper.diskType(state, snapshot).equals(word));
     tests.add(
         given.oneOf("Usage", notFound("InvalidUsage"), "image", "disk", "image_disk", "none"),
-        (state, snapshot, word) -> SnapshotFields.usage(state, snapshot).equals(word));
+        (state, snapshot, word) -> SnapshotResponseMapper.usage(state, snapshot).equals(word));
     tests.add(
         given.flag("Encrypted").filter(wanted -> wanted),
         (state, snapshot, wanted) -> SnapshotActions.isEncrypted(snapshot));

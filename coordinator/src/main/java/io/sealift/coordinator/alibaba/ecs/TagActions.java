@@ -2,8 +2,8 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -30,7 +30,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Lists and changes the tags and resource groups of images and snapshots. */
-record TagActions(EcsServices services) {
+record TagActions(EcsActionContext services) {
   private static final int MAX_RESOURCES = 50;
   private static final int MAX_TAGS = 20;
   private static final int LISTED = 50;
@@ -38,7 +38,8 @@ record TagActions(EcsServices services) {
 
   /** One tag of one resource. */
   private record ResourceTag(String resourceId, String key, String value) {
-    // Returns this tag's sort key for paging. Tags are ordered by resource id and tag key, so the time part is constant.
+    // Returns this tag's sort key for paging. Tags are ordered by resource id and tag key, so the
+    // time part is constant.
     PageToken place() {
       return new PageToken(Instant.EPOCH, resourceId + "/" + key);
     }
@@ -62,7 +63,7 @@ record TagActions(EcsServices services) {
       List<TagFilter> filters,
       Optional<String> group) {
     static TagQuery of(RegionId region, List<String> ids, RpcParameters given) {
-      Map<String, String> tags = new LinkedHashMap<>(EcsServices.wantedTags(given));
+      Map<String, String> tags = new LinkedHashMap<>(EcsActionContext.wantedTags(given));
       List<TagFilter> filters = TagFilter.of(given);
       // The ECS API allows either Tag or TagFilter parameters in a request, but not both.
       if (!tags.isEmpty() && !filters.isEmpty()) {
@@ -76,7 +77,10 @@ record TagActions(EcsServices services) {
       return new TagQuery(region, ids, tags, filters, group);
     }
 
-    /** Looks up the resources with the query's ids. A query without ids gets {@code own}: all of the account's resources in the region. */
+    /**
+     * Looks up the resources with the query's ids. A query without ids gets {@code own}: all of the
+     * account's resources in the region.
+     */
     <E> Stream<E> of(List<E> own, Function<String, Optional<E>> find) {
       return ids.isEmpty()
           ? own.stream()
@@ -86,7 +90,7 @@ record TagActions(EcsServices services) {
     Stream<ResourceTag> of(String id, Optional<String> ownGroup, Map<String, String> own) {
       boolean isMeant =
           (group.isEmpty() || group.equals(ownGroup))
-              && EcsServices.hasTags(own, tags)
+              && EcsActionContext.hasTags(own, tags)
               && filters.stream().allMatch(filter -> filter.lets(own));
       return own.entrySet().stream()
           .filter(tag -> isMeant && isListed(tag.getKey(), tag.getValue()))
@@ -100,8 +104,9 @@ record TagActions(EcsServices services) {
     }
   }
 
-  void addTo(ProductActions actions) {
-    // No parameter is declared as required: the tag actions have special error codes for missing parameters, so their handlers check them.
+  void addTo(RpcActionRegistrar actions) {
+    // No parameter is declared as required: the tag actions have special error codes for missing
+    // parameters, so their handlers check them.
     actions
         .change("TagResources", this::tag)
         .honoured("RegionId", "ResourceType", "ResourceId.N", "Tag.N.Key", "Tag.N.Value");
@@ -163,7 +168,7 @@ record TagActions(EcsServices services) {
   }
 
   private static Map<String, String> givenTags(RpcCall call) {
-    Map<String, String> tags = EcsServices.tags(call.parameters(), tooManyTags());
+    Map<String, String> tags = EcsActionContext.tags(call.parameters(), tooManyTags());
     if (tags.isEmpty()) {
       throw missing("Tags");
     }
@@ -230,7 +235,7 @@ record TagActions(EcsServices services) {
     Paging.Page<ResourceTag> page =
         Paging.byToken(
             given,
-            EcsServices.listOf("tags of " + resource, call.account(), region),
+            EcsActionContext.listOf("tags of " + resource, call.account(), region),
             all,
             ResourceTag::place,
             LISTED);

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@code TagFilter.N} parameter of the ECS action {@code ListTagResources}. It is either a pattern for the tag's key, or an exact key with value patterns, of which one must match.
+ * A {@code TagFilter.N} parameter of the ECS action {@code ListTagResources}. It is either a
+ * pattern for the tag's key, or an exact key with value patterns, of which one must match.
  *
  * <p>The pattern {@code text*} matches texts that start with {@code text}, and {@code *text*}
  * matches texts that contain it. Any other pattern matches only the same text.

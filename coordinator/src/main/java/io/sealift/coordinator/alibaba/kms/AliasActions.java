@@ -1,8 +1,8 @@
 package io.sealift.coordinator.alibaba.kms;
 
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.command.CatalogCommand.DeleteAlias;
 import io.sealift.coordinator.command.CatalogCommand.ExistingAlias;
@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** Creates, changes, lists and deletes aliases of keys. */
-record AliasActions(KmsServices services) {
-  void addTo(ProductActions actions) {
+record AliasActions(KmsActionContext services) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .change("CreateAlias", call -> put(call, ExistingAlias.REFUSED))
         .required("AliasName", "KeyId");

@@ -3,8 +3,8 @@ package io.sealift.coordinator.alibaba.kms;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -29,9 +29,9 @@ import java.util.concurrent.CompletionStage;
  * Creates, describes and changes keys. The response to a change is sent after the region's agents
  * have made the change.
  */
-record KeyActions(KmsServices services) {
+record KeyActions(KmsActionContext services) {
 
-  void addTo(ProductActions actions) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .change("CreateKey", this::create)
         .honoured(
@@ -91,10 +91,11 @@ record KeyActions(KmsServices services) {
 
   private CompletionStage<ResponseFields> create(RpcCall call) {
     RpcParameters given = call.parameters();
-    given.oneOf("KeySpec", unsupported("KeySpec"), KeyFields.SPEC);
-    given.oneOf("KeyUsage", unsupported("KeyUsage"), KeyFields.USAGE);
+    given.oneOf("KeySpec", unsupported("KeySpec"), KeyResponseMapper.SPEC);
+    given.oneOf("KeyUsage", unsupported("KeyUsage"), KeyResponseMapper.USAGE);
     given.oneOf("Origin", unsupported("Origin"), "Aliyun_KMS");
-    given.oneOf("ProtectionLevel", unsupported("ProtectionLevel"), KeyFields.PROTECTION_LEVEL);
+    given.oneOf(
+        "ProtectionLevel", unsupported("ProtectionLevel"), KeyResponseMapper.PROTECTION_LEVEL);
     Optional<Long> rotation = RotationInterval.of(given, "EnableAutomaticRotation");
     Optional<String> description = description(given, "Description");
     Map<String, String> tags = KeyTagActions.parse(given, "Tags");
@@ -142,7 +143,7 @@ record KeyActions(KmsServices services) {
   private CompletionStage<ResponseFields> updateDescription(RpcCall call) {
     KeyDescription key = services.key(call);
     String description = description(call.parameters(), "Description").orElse("");
-    KmsServices.requireNotPending(key);
+    KmsActionContext.requireNotPending(key);
     return services
         .carryOut(call, new Command.DescribeKey(key.keyId().value(), description))
         .thenApply(operation -> new ResponseFields());
@@ -173,7 +174,7 @@ record KeyActions(KmsServices services) {
             key ->
                 new ResponseFields()
                     .put("KeyId", key.keyId().value())
-                    .put("KeyArn", KeyFields.arn(key)));
+                    .put("KeyArn", KeyResponseMapper.arn(key)));
   }
 
   private CompletionStage<ResponseFields> change(

@@ -67,10 +67,10 @@ record KeyFilter(Map<String, Set<String>> wanted) {
 
   private static String property(KeyDescription key, String name) {
     return switch (name) {
-      case "KeyState" -> KeyFields.state(key.state());
-      case "KeySpec" -> KeyFields.SPEC;
-      case "KeyUsage" -> KeyFields.USAGE;
-      case "ProtectionLevel" -> KeyFields.PROTECTION_LEVEL;
+      case "KeyState" -> KeyResponseMapper.state(key.state());
+      case "KeySpec" -> KeyResponseMapper.SPEC;
+      case "KeyUsage" -> KeyResponseMapper.USAGE;
+      case "ProtectionLevel" -> KeyResponseMapper.PROTECTION_LEVEL;
       // The list contains only keys that users created.
       case "CreatorType" -> "User";
       default -> "";

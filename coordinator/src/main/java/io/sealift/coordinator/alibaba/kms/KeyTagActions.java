@@ -2,16 +2,16 @@ package io.sealift.coordinator.alibaba.kms;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResourceTagActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
-import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.StrictJson;
@@ -22,10 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Lists and changes the tags of keys. */
-record KeyTagActions(KmsServices services) {
+record KeyTagActions(KmsActionContext services) {
   private static final int MAX_TAGS = 20;
 
-  void addTo(ProductActions actions) {
+  void addTo(RpcActionRegistrar actions) {
     actions
         .change("TagResource", call -> change(call, parse(call.parameters(), "Tags"), List.of()))
         .required("KeyId", "Tags")
@@ -80,7 +80,7 @@ record KeyTagActions(KmsServices services) {
       }
     }
     // Validate the tags now: CreateKey sets them in a second step, when the key already exists.
-    FieldRules.newTags("Tags", tags);
+    RequestFieldValidator.newTags("Tags", tags);
     return tags;
   }
 

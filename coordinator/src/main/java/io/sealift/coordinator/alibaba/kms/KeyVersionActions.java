@@ -1,8 +1,8 @@
 package io.sealift.coordinator.alibaba.kms;
 
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.Command;
@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 /**
  * Creates and lists versions of keys. The newest version encrypts, and every version can decrypt.
  */
-record KeyVersionActions(KmsServices services) {
-  void addTo(ProductActions actions) {
+record KeyVersionActions(KmsActionContext services) {
+  void addTo(RpcActionRegistrar actions) {
     actions.change("CreateKeyVersion", this::create).required("KeyId");
     actions.read("DescribeKeyVersion", this::describe).required("KeyId", "KeyVersionId");
     actions
@@ -33,7 +33,7 @@ record KeyVersionActions(KmsServices services) {
 
   private CompletionStage<ResponseFields> create(RpcCall call) {
     KeyDescription key = services.key(call);
-    KmsServices.requireEnabled(key);
+    KmsActionContext.requireEnabled(key);
     if (key.version() >= KeyRotation.MAX_VERSIONS) {
       throw new RpcException(
           400, "Rejected.LimitExceeded", "The key has as many versions as it may have.");
@@ -53,7 +53,7 @@ record KeyVersionActions(KmsServices services) {
     String wanted = call.required("KeyVersionId");
     int version =
         IntStream.rangeClosed(1, key.version())
-            .filter(number -> KeyFields.version(key, number).equals(wanted))
+            .filter(number -> KeyResponseMapper.version(key, number).equals(wanted))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -74,7 +74,7 @@ record KeyVersionActions(KmsServices services) {
   private CompletionStage<ResponseFields> updatePolicy(RpcCall call) {
     KeyDescription key = services.key(call);
     Optional<Long> interval = RotationInterval.of(call.parameters(), "EnableAutomaticRotation");
-    KmsServices.requireEnabled(key);
+    KmsActionContext.requireEnabled(key);
     return services
         .carryOut(call, new Command.SetKeyRotation(key.keyId().value(), interval))
         .thenCompose(operation -> RotationInterval.keepText(services, call, key.keyId().value()))
@@ -84,7 +84,7 @@ record KeyVersionActions(KmsServices services) {
   private static ResponseFields fields(KeyDescription key, int version) {
     return new ResponseFields()
         .put("KeyId", key.keyId().value())
-        .put("KeyVersionId", KeyFields.version(key, version))
-        .put("CreationDate", KeyFields.madeAt(key, version));
+        .put("KeyVersionId", KeyResponseMapper.version(key, version))
+        .put("CreationDate", KeyResponseMapper.madeAt(key, version));
   }
 }

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses and formats the KMS parameter for the time between automatic key rotations, for example {@code
- * 365d}.
+ * Parses and formats the KMS parameter for the time between automatic key rotations, for example
+ * {@code 365d}.
  */
 final class RotationInterval {
   private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,8})([dhms])");
@@ -53,10 +53,10 @@ final class RotationInterval {
   }
 
   /**
-   * Stores the client's spelling of the rotation interval (such as {@code 365d}) with the key, so that later responses repeat it. Does nothing if they already would. Returns the key's
-   * id.
+   * Stores the client's spelling of the rotation interval (such as {@code 365d}) with the key, so
+   * that later responses repeat it. Does nothing if they already would. Returns the key's id.
    */
-  static CompletionStage<String> keepText(KmsServices services, RpcCall call, String keyId) {
+  static CompletionStage<String> keepText(KmsActionContext services, RpcCall call, String keyId) {
     KeyProfile profile = services.read(state -> KeyProfile.of(state, new KeyId(keyId)));
     Optional<String> other =
         call.parameters()

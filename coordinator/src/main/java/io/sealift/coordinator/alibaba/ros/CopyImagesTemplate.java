@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
-import io.sealift.coordinator.command.StackCommand.OnFailure;
-import io.sealift.coordinator.command.StackCommand.StackRequest;
-import io.sealift.coordinator.command.StackCommand.UpdateStack;
+import io.sealift.coordinator.command.RosStackCommand.OnFailure;
+import io.sealift.coordinator.command.RosStackCommand.StackRequest;
+import io.sealift.coordinator.command.RosStackCommand.UpdateStack;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.StrictJson;
@@ -18,11 +18,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts the parameters of {@code copy-images} into a copy request. It is the only template of Alibaba Cloud's Resource Orchestration Service (ROS) that Sealift supports. */
+/**
+ * Converts the parameters of {@code copy-images} into a copy request. It is the only template of
+ * Alibaba Cloud's Resource Orchestration Service (ROS) that Sealift supports.
+ */
 final class CopyImagesTemplate {
   private static final String ID = "copy-images";
 
-  // The limit for all parameter values together, in characters; enough for 64 destinations and 20 tags. It is needed because the journal and every coordinator's memory keep the values.
+  // The limit for all parameter values together, in characters; enough for 64 destinations and 20
+  // tags. It is needed because the journal and every coordinator's memory keep the values.
   private static final int MAX_PARAMETERS = 32_768;
 
   private static final Set<String> PARAMETERS =
@@ -72,7 +76,8 @@ final class CopyImagesTemplate {
   }
 
   /**
-   * Refuses a {@code Parallelism} below the number of copies. Sealift cannot honour such a limit, because each region's queue decides when its copy starts.
+   * Refuses a {@code Parallelism} below the number of copies. Sealift cannot honour such a limit,
+   * because each region's queue decides when its copy starts.
    */
   private static void requireNoTurns(RpcParameters given, int copies) {
     int most = given.number("Parallelism", 0, Integer.MAX_VALUE).orElse(0);

@@ -1,21 +1,21 @@
 package io.sealift.coordinator.alibaba.ros;
 
-import io.sealift.coordinator.alibaba.ecs.EcsServices;
+import io.sealift.coordinator.alibaba.ecs.EcsActionContext;
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResourceTagActions;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.ResourceType;
-import io.sealift.coordinator.command.StackCommand.CreateStack;
-import io.sealift.coordinator.command.StackCommand.DeleteStack;
-import io.sealift.coordinator.command.StackCommand.KeptImages;
-import io.sealift.coordinator.rules.StackRules;
-import io.sealift.coordinator.state.Stack;
+import io.sealift.coordinator.command.RosStackCommand.CreateStack;
+import io.sealift.coordinator.command.RosStackCommand.DeleteStack;
+import io.sealift.coordinator.command.RosStackCommand.KeptImages;
+import io.sealift.coordinator.rules.RosStackValidator;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import java.util.Comparator;
@@ -25,13 +25,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The API actions that create, show and delete stacks of Alibaba Cloud's Resource Orchestration Service (ROS). In Sealift, a stack is a job that copies one image to several regions. */
-public record StackActions(EcsServices services) {
-  private static final Comparator<Stack> NEWEST_FIRST =
-      Comparator.comparing(Stack::createdAt).reversed().thenComparing(Stack::stackId);
+/**
+ * The API actions that create, show and delete stacks of Alibaba Cloud's Resource Orchestration
+ * Service (ROS). In Sealift, a stack is a job that copies one image to several regions.
+ */
+public record StackActions(EcsActionContext services) {
+  private static final Comparator<RosStack> NEWEST_FIRST =
+      Comparator.comparing(RosStack::createdAt).reversed().thenComparing(RosStack::stackId);
 
   public void addTo(RpcActionRegistry all) {
-    ProductActions actions = new ProductActions(all, AlibabaProduct.ROS);
+    RpcActionRegistrar actions = new RpcActionRegistrar(all, AlibabaProduct.ROS);
     actions
         .change("CreateStack", this::create)
         .required("RegionId", "StackName")
@@ -89,7 +92,7 @@ public record StackActions(EcsServices services) {
   }
 
   /** Registers the ROS API's update, policy, template and tag actions, which Terraform calls. */
-  private void addUpdates(ProductActions actions) {
+  private void addUpdates(RpcActionRegistrar actions) {
     actions
         .change("UpdateStack", this::update)
         .required("RegionId", "StackId")
@@ -125,23 +128,25 @@ public record StackActions(EcsServices services) {
   }
 
   private ResponseFields template(RpcCall call) {
-    Stack stack = services.read(state -> stack(state, call));
+    RosStack stack = services.read(state -> stack(state, call));
     return new ResponseFields()
         .put("StackId", stack.stackId())
         .put("RegionId", stack.region().value())
         .put("TemplateBody", stack.template().orElse(TemplateValidator.SHORTEST));
   }
 
-  /** Answers {@code GetStackPolicy} with an empty policy, because Sealift does not support policies. */
+  /**
+   * Answers {@code GetStackPolicy} with an empty policy, because Sealift does not support policies.
+   */
   private ResponseFields policy(RpcCall call) {
-    Stack unused = services.read(state -> stack(state, call));
+    RosStack unused = services.read(state -> stack(state, call));
     return new ResponseFields().put("StackPolicyBody", "");
   }
 
   private Map<String, String> tags(RpcCall call, String stackId) {
     return services.read(
         state ->
-            new StackRules(state, call.account())
+            new RosStackValidator(state, call.account())
                 .stack(call.parameters().text("RegionId"), stackId)
                 .tags());
   }
@@ -158,8 +163,8 @@ public record StackActions(EcsServices services) {
     return call.send(command);
   }
 
-  private static Stack stack(ClusterState state, RpcCall call) {
-    return new StackRules(state, call.account())
+  private static RosStack stack(ClusterState state, RpcCall call) {
+    return new RosStackValidator(state, call.account())
         .stack(Optional.of(call.required("RegionId")), call.required("StackId"));
   }
 
@@ -176,8 +181,8 @@ public record StackActions(EcsServices services) {
   }
 
   private ResponseFields shown(ClusterState state, RpcCall call, String outputs, String progress) {
-    StackFields fields = new StackFields(state);
-    Stack stack = stack(state, call);
+    StackResponseMapper fields = new StackResponseMapper(state);
+    RosStack stack = stack(state, call);
     ResponseFields shown = fields.whole(stack);
     if (outputs.equals("Enabled")) {
       shown.array("Outputs", fields.outputs(stack));
@@ -192,7 +197,7 @@ public record StackActions(EcsServices services) {
   }
 
   private ResponseFields resources(RpcCall call) {
-    return services.read(state -> new StackFields(state).resources(stack(state, call)));
+    return services.read(state -> new StackResponseMapper(state).resources(stack(state, call)));
   }
 
   private ResponseFields list(RpcCall call) {
@@ -203,14 +208,14 @@ public record StackActions(EcsServices services) {
 
   private static ResponseFields page(ClusterState state, RpcCall call, RegionId region) {
     RpcParameters given = call.parameters();
-    StackFields fields = new StackFields(state);
+    StackResponseMapper fields = new StackResponseMapper(state);
     Optional<String> id = given.text("StackId");
     List<String> ids = given.list("StackIds");
     List<String> names = given.list("StackName");
     List<String> statuses = given.list("Status");
     Optional<String> group = given.text("ResourceGroupId");
-    Stream<Stack> wanted =
-        state.all(Stack.class, Stack.KIND).stream()
+    Stream<RosStack> wanted =
+        state.all(RosStack.class, RosStack.KIND).stream()
             .filter(stack -> stack.account().equals(call.account()))
             .filter(stack -> stack.region().equals(region))
             .filter(stack -> id.isEmpty() || id.get().equals(stack.stackId()))
@@ -223,7 +228,7 @@ public record StackActions(EcsServices services) {
                         ? !stack.isDeleted()
                         : statuses.contains(fields.status(stack)))
             .sorted(NEWEST_FIRST);
-    Paging.Page<Stack> page = Paging.byNumber(given, wanted.toList());
+    Paging.Page<RosStack> page = Paging.byNumber(given, wanted.toList());
     return page.head().array("Stacks", page.items().stream().map(fields::line));
   }
 }

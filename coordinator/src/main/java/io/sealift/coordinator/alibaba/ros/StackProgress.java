@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Builds the {@code ResourceProgress} field of a {@code GetStack} response from the progress of the image copies that an Alibaba Cloud ROS template has started.
+ * Builds the {@code ResourceProgress} field of a {@code GetStack} response from the progress of the
+ * image copies that an Alibaba Cloud ROS template has started.
  *
  * @param targets the targets of the copy job, in order; not empty
  */
@@ -53,8 +54,8 @@ record StackProgress(
 
   private ResponseFields detail(int index) {
     return new ResponseFields()
-        .put("ResourceName", StackFields.name(index))
-        .put("ResourceType", StackFields.RESOURCE_TYPE)
+        .put("ResourceName", StackResponseMapper.name(index))
+        .put("ResourceType", StackResponseMapper.RESOURCE_TYPE)
         .put("ProgressValue", percent(targets.get(index)))
         .put("ProgressTargetValue", 100);
   }

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Validates a client's Alibaba Cloud ROS template, in JSON or YAML. Sealift never executes templates, and always behaves like {@link CopyImagesTemplate}. So a template may omit parts of that built-in template, but must not add or change any. Thread-safe.
+ * Validates a client's Alibaba Cloud ROS template, in JSON or YAML. Sealift never executes
+ * templates, and always behaves like {@link CopyImagesTemplate}. So a template may omit parts of
+ * that built-in template, but must not add or change any. Thread-safe.
  */
 final class TemplateValidator {
   /**
@@ -27,16 +29,22 @@ final class TemplateValidator {
    */
   static final int MAX_BYTES = 32_768;
 
-  /** The minimal template body. {@code GetTemplate} returns it if the client has sent a {@code TemplateId} instead of a body. */
+  /**
+   * The minimal template body. {@code GetTemplate} returns it if the client has sent a {@code
+   * TemplateId} instead of a body.
+   */
   static final String SHORTEST =
       """
       {"ROSTemplateFormatVersion":"2015-09-01","Resources":{"CopyImage":{"Type":"%s"}}}\
       """
-          .formatted(StackFields.RESOURCE_TYPE);
+          .formatted(StackResponseMapper.RESOURCE_TYPE);
 
   private static final String COUNT = "{\"Fn::Length\":{\"Ref\":\"Destinations\"}}";
 
-  /** The YAML parser. It has the JSON parser's size and depth limits, because deeply nested input costs much CPU time. */
+  /**
+   * The YAML parser. It has the JSON parser's size and depth limits, because deeply nested input
+   * costs much CPU time.
+   */
   private static final ObjectMapper YAML =
       YAMLMapper.builder(
               YAMLFactory.builder()
@@ -49,8 +57,12 @@ final class TemplateValidator {
 
   private TemplateValidator() {}
 
-  /** Validates a template body.
- * @throws RpcException if the body is malformed or too long, or has an element that Sealift would ignore */
+  /**
+   * Validates a template body.
+   *
+   * @throws RpcException if the body is malformed or too long, or has an element that Sealift would
+   *     ignore
+   */
   static void check(String body) {
     if (body.getBytes(UTF_8).length > MAX_BYTES) {
       throw invalid("must have at most %d bytes".formatted(MAX_BYTES));
@@ -59,8 +71,13 @@ final class TemplateValidator {
     JsonNode resources = template.path("Resources");
     if (!resources.isObject()
         || resources.size() != 1
-        || !resources.elements().next().path("Type").asText().equals(StackFields.RESOURCE_TYPE)) {
-      throw invalid("must have one resource, of the type " + StackFields.RESOURCE_TYPE);
+        || !resources
+            .elements()
+            .next()
+            .path("Type")
+            .asText()
+            .equals(StackResponseMapper.RESOURCE_TYPE)) {
+      throw invalid("must have one resource, of the type " + StackResponseMapper.RESOURCE_TYPE);
     }
     requireOnly(
         template,
@@ -92,7 +109,10 @@ final class TemplateValidator {
     }
   }
 
-  /** Returns the only template expression that is accepted for a resource property: the JSON that reads the property's value from the template's parameters. */
+  /**
+   * Returns the only template expression that is accepted for a resource property: the JSON that
+   * reads the property's value from the template's parameters.
+   */
   private static String honouredValue(String property) {
     return switch (property) {
       case "ImageId", "DestinationImageName", "DestinationDescription", "ResourceGroupId", "Tag" ->

@@ -16,12 +16,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares an action (operation) of an Alibaba Cloud API, and how it handles each parameter. A request with an undeclared parameter is
- * refused, so no parameter is ignored silently. The exception is {@code RegionId}, which some
- * clients add to every request.
+ * Declares an action (operation) of an Alibaba Cloud API, and how it handles each parameter. A
+ * request with an undeclared parameter is refused, so no parameter is ignored silently. The
+ * exception is {@code RegionId}, which some clients add to every request.
  */
 public final class ActionSpec {
-  /** The remark in the generated API reference for {@code OwnerId} and similar ignored parameters, which old clients send with every request. */
+  /**
+   * The remark in the generated API reference for {@code OwnerId} and similar ignored parameters,
+   * which old clients send with every request.
+   */
   static final String LEGACY = "legacy";
 
   /** The remark in the generated API reference for parameters that Alibaba Cloud does not have. */
@@ -121,7 +124,9 @@ public final class ActionSpec {
   }
 
   /**
-   * Returns whether replaying the request would change anything. A replay is harmless if the action only reads, or if the request has an idempotency token ({@code ClientToken}) that the action supports.
+   * Returns whether replaying the request would change anything. A replay is harmless if the action
+   * only reads, or if the request has an idempotency token ({@code ClientToken}) that the action
+   * supports.
    */
   ReplayEffect effectOfRepeating(RpcParameters parameters) {
     @Nullable ParameterRule token = rules.get(TOKEN);
@@ -132,7 +137,10 @@ public final class ActionSpec {
     return access == Access.LOOK || isRemembered ? ReplayEffect.NONE : ReplayEffect.SOME;
   }
 
-  /** Raises the size limit of the request body, to make room for a parameter value of up to {@code bytes} bytes. */
+  /**
+   * Raises the size limit of the request body, to make room for a parameter value of up to {@code
+   * bytes} bytes.
+   */
   public ActionSpec withLongText(int bytes) {
     maxBodyBytes = BODY_BYTES + ESCAPE_BYTES * bytes;
     return this;
@@ -148,7 +156,10 @@ public final class ActionSpec {
     return forbidden;
   }
 
-  /** Adds the ECS tag parameters {@code Tag.N.Key} and {@code Tag.N.Value}, and their lower-case variants. */
+  /**
+   * Adds the ECS tag parameters {@code Tag.N.Key} and {@code Tag.N.Value}, and their lower-case
+   * variants.
+   */
   public ActionSpec tagged() {
     return honoured("Tag.N.Key", "Tag.N.Value", "Tag.N.key", "Tag.N.value");
   }

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  */
 final class BodyLimits {
   private static final int LONG_BODIES = 16;
-  // Finds the action in the query string, where clients with the legacy signature send it. Other clients use a header.
+  // Finds the action in the query string, where clients with the legacy signature send it. Other
+  // clients use a header.
   private static final Pattern ACTION = Pattern.compile("(?:^|&)Action=([A-Za-z]{1,64})(?:&|$)");
 
   private final RpcActionRegistry actions;
@@ -70,7 +71,8 @@ final class BodyLimits {
       }
     }
 
-    // Releases this request's permit for a long body once the response is sent or the connection closes.
+    // Releases this request's permit for a long body once the response is sent or the connection
+    // closes.
     private void releaseAtEnd() {
       AtomicBoolean isHeld = new AtomicBoolean(true);
       Handler<Void> release =

@@ -24,7 +24,8 @@ public record PageToken(Instant at, String id) implements Comparable<PageToken> 
       Comparator.comparing(PageToken::at).reversed().thenComparing(PageToken::id);
   private static final int SUM_DIGITS = 16;
 
-  // The maximum length of an encoded token. It must fit an id with a tag key: 128 characters of three bytes each.
+  // The maximum length of an encoded token. It must fit an id with a tag key: 128 characters of
+  // three bytes each.
   private static final int MAX_TOKEN = 1024;
 
   @Override
@@ -38,7 +39,10 @@ public record PageToken(Instant at, String id) implements Comparable<PageToken> 
     return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
   }
 
-  /** Decodes a client's {@code NextToken}. Refuses a token that is malformed, or was issued for another list than {@code scope}. */
+  /**
+   * Decodes a client's {@code NextToken}. Refuses a token that is malformed, or was issued for
+   * another list than {@code scope}.
+   */
   static PageToken ofToken(String scope, String token) {
     String whole = decoded(token);
     if (whole.length() > SUM_DIGITS) {

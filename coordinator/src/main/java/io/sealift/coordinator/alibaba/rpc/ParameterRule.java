@@ -5,7 +5,8 @@ import java.util.Set;
 /**
  * How an action handles one parameter.
  *
- * @param name the parameter's name in Alibaba Cloud's API; {@code N} is a list index from 1, as in {@code Tag.N.Key}
+ * @param name the parameter's name in Alibaba Cloud's API; {@code N} is a list index from 1, as in
+ *     {@code Tag.N.Key}
  * @param note a remark for the reference page
  */
 public record ParameterRule(String name, Treatment treatment, String note) {
@@ -16,7 +17,8 @@ public record ParameterRule(String name, Treatment treatment, String note) {
   public record Honoured(Optionality need) implements Treatment {}
 
   /**
-   * The parameter is accepted but has no effect, because Alibaba Cloud ignores it too, or because it does not apply to Sealift.
+   * The parameter is accepted but has no effect, because Alibaba Cloud ignores it too, or because
+   * it does not apply to Sealift.
    *
    * @param words the accepted values; empty if every value is accepted
    */

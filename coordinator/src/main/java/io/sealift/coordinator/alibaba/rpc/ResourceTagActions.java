@@ -27,7 +27,7 @@ public record ResourceTagActions(
     Function<Stream<ResponseFields>, ResponseFields> answer) {
   private static final int MAX_RESOURCES = 50;
 
-  public void addTo(ProductActions actions) {
+  public void addTo(RpcActionRegistrar actions) {
     common(actions.change("TagResources", this::tag)).honoured("Tag.N.Key", "Tag.N.Value");
     common(actions.change("UntagResources", this::untag)).honoured("TagKey.N", "All");
     common(actions.read("ListTagResources", this::list))

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Builds the fields of a response in order. Lists are nested as Alibaba Cloud's APIs document them. */
+/**
+ * Builds the fields of a response in order. Lists are nested as Alibaba Cloud's APIs document them.
+ */
 public final class ResponseFields {
   private final ObjectNode node = JsonNodeFactory.instance.objectNode();
 
@@ -51,7 +53,10 @@ public final class ResponseFields {
     return this;
   }
 
-  /** Adds objects as {@code "names":[…]}, the flat list format of newer Alibaba Cloud APIs such as ROS. */
+  /**
+   * Adds objects as {@code "names":[…]}, the flat list format of newer Alibaba Cloud APIs such as
+   * ROS.
+   */
   public ResponseFields array(String names, Stream<ResponseFields> items) {
     ArrayNode list = node.putArray(names);
     items.forEach(item -> list.add(item.node));
@@ -70,7 +75,10 @@ public final class ResponseFields {
     return list("Tags", "Tag", pairs(tags, "TagKey", "TagValue"));
   }
 
-  /** Converts each map entry to a JSON object, sorted by key. {@code key} and {@code value} are the names of the object's two fields. */
+  /**
+   * Converts each map entry to a JSON object, sorted by key. {@code key} and {@code value} are the
+   * names of the object's two fields.
+   */
   public static Stream<ResponseFields> pairs(
       Map<String, String> entries, String key, String value) {
     return entries.entrySet().stream()

@@ -33,8 +33,8 @@ public final class RpcActionRegistry {
   }
 
   /**
-   * Returns the body limit for an action, in bytes. If several APIs (ECS, KMS, ROS) have an action of this
-   * name, the highest limit applies.
+   * Returns the body limit for an action, in bytes. If several APIs (ECS, KMS, ROS) have an action
+   * of this name, the highest limit applies.
    */
   int maxBodyBytes(String name) {
     return actions.values().stream()

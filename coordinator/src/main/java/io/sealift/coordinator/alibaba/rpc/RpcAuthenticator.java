@@ -16,9 +16,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Authenticates the sender of a request by its Alibaba Cloud signature: ACS3-HMAC-SHA256 in the headers, or the legacy HMAC-SHA1 in the parameters. */
+/**
+ * Authenticates the sender of a request by its Alibaba Cloud signature: ACS3-HMAC-SHA256 in the
+ * headers, or the legacy HMAC-SHA1 in the parameters.
+ */
 public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolicy oldSignature) {
-  /** The protocol parameters that a request with the legacy HMAC-SHA1 signature has in addition to its action's parameters. */
+  /**
+   * The protocol parameters that a request with the legacy HMAC-SHA1 signature has in addition to
+   * its action's parameters.
+   */
   static final Set<String> COMMON =
       Set.of(
           "Action",
@@ -100,7 +106,10 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
     }
   }
 
-  /** Runs a signature check. If the signature is wrong, adds the server's string to sign to the error, so that clients can compare it with the string that they signed. */
+  /**
+   * Runs a signature check. If the signature is wrong, adds the server's string to sign to the
+   * error, so that clients can compare it with the string that they signed.
+   */
   private static Authentication explained(
       Supplier<Authentication> check, Supplier<String> stringToSign) {
     try {

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.http.AuthenticatedRequest;
 import io.sealift.coordinator.http.CommandGateway;
@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param host the host name that the client used
  */
 public record RpcCall(
-    Identity identity,
+    CallerIdentity identity,
     TraceParent trace,
     RpcParameters parameters,
     Instant now,

@@ -9,7 +9,9 @@ public final class RpcException extends RefusedException {
   private final String code;
   private final String reason;
 
-  /** Creates a refusal. The code is spelled as Alibaba Cloud documents it, including misspellings. */
+  /**
+   * Creates a refusal. The code is spelled as Alibaba Cloud documents it, including misspellings.
+   */
   public RpcException(int status, String code, String message) {
     super(RefusalReason.INVALID, "", message);
     this.status = status;

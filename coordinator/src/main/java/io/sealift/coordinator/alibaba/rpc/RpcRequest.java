@@ -27,7 +27,10 @@ record RpcRequest(
     String host, SignedRequest head, List<Map.Entry<String, String>> form, Buffer body) {
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9.:\\[\\]-]{1,255}");
 
-  /** A placeholder for building the error response to a request that could not be parsed. It selects JSON. */
+  /**
+   * A placeholder for building the error response to a request that could not be parsed. It selects
+   * JSON.
+   */
   static final RpcRequest UNKNOWN =
       new RpcRequest(
           "unknown",
@@ -37,7 +40,8 @@ record RpcRequest(
 
   static RpcRequest of(HttpExchange exchange, RequestHead head, Buffer body) {
     if (body.length() > 0) {
-      // Check the content type here, too: with chunked encoding, the headers did not show whether there is a body.
+      // Check the content type here, too: with chunked encoding, the headers did not show whether
+      // there is a body.
       RequestHead.requireFormat(exchange, BodyFormat.FORM);
     }
     String host = head.signed().headers().getOrDefault("host", "");
@@ -71,7 +75,10 @@ record RpcRequest(
     return !header("authorization").isEmpty();
   }
 
-  /** Returns the action's name: from {@code x-acs-action} if the request is signed in its headers, and otherwise from the {@code Action} parameter. */
+  /**
+   * Returns the action's name: from {@code x-acs-action} if the request is signed in its headers,
+   * and otherwise from the {@code Action} parameter.
+   */
   String action() {
     return isHeaderSigned() ? header("x-acs-action") : parameter("Action").orElse("");
   }
@@ -86,13 +93,17 @@ record RpcRequest(
     return isHeaderSigned() ? header("x-acs-version") : parameter("Version").orElse("");
   }
 
-  /** Returns the Alibaba Cloud API that the request's version selects, for formatting errors. Defaults to ECS. */
+  /**
+   * Returns the Alibaba Cloud API that the request's version selects, for formatting errors.
+   * Defaults to ECS.
+   */
   AlibabaProduct product() {
     return AlibabaProduct.ofVersion(version()).orElse(AlibabaProduct.ECS);
   }
 
   /**
-   * Returns the format of the response. The default is JSON for a request that is signed in its headers, and XML for one with the legacy signature.
+   * Returns the format of the response. The default is JSON for a request that is signed in its
+   * headers, and XML for one with the legacy signature.
    */
   Format format() {
     Optional<String> wanted = parameter("Format").map(text -> text.toUpperCase(Locale.ROOT));

@@ -29,13 +29,16 @@ final class RpcResponses {
     return of(200, exchange, request.format(), action + "Response", whole);
   }
 
-  /** Converts a failure to Alibaba Cloud's error response. Logs the failure if it indicates a bug in the server. */
+  /**
+   * Converts a failure to Alibaba Cloud's error response. Logs the failure if it indicates a bug in
+   * the server.
+   */
   static ErrorResponse error(
       HttpExchange exchange, RpcRequest request, @Nullable Throwable failure) {
     RpcException error =
         failure instanceof RpcException documented
             ? documented
-            : DocumentedErrors.of(
+            : RpcErrorMapper.of(
                 request.product(), request.action(), RequestPipeline.refusal(exchange, failure));
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     body.put("RequestId", exchange.requestId());

@@ -2,7 +2,7 @@ package io.sealift.coordinator.alibaba.rpc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.account.Authentication;
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.BodyLimits.RequestLimit;
 import io.sealift.coordinator.audit.RequestAudit;
@@ -23,10 +23,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the Alibaba Cloud APIs (ECS, KMS and ROS) at the path {@code /}. An action never runs for a request without a valid signature.
+ * Serves the Alibaba Cloud APIs (ECS, KMS and ROS) at the path {@code /}. An action never runs for
+ * a request without a valid signature.
  *
- * <p>The legacy HMAC-SHA1 signature covers the body. So the server reads a body before it checks the
- * signature, but never more than {@link BodyLimits} allows.
+ * <p>The legacy HMAC-SHA1 signature covers the body. So the server reads a body before it checks
+ * the signature, but never more than {@link BodyLimits} allows.
  */
 public final class RpcServer implements Handler<HttpServerRequest> {
   private static final Set<String> METHODS = Set.of("GET", "POST");
@@ -127,7 +128,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     return RpcResponses.success(exchange, request, action, fields);
   }
 
-  private static void requireMay(Identity identity, ActionSpec spec, RequestAudit audit) {
+  private static void requireMay(CallerIdentity identity, ActionSpec spec, RequestAudit audit) {
     if (spec.access() == Access.CHANGE && !identity.mayChange()) {
       audit.deny();
       throw spec.forbidden();

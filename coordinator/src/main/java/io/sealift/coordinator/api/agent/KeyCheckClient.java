@@ -6,7 +6,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.http.BufferedResponse;
-import io.sealift.net.http.PinnedClients;
+import io.sealift.net.http.PinnedTlsClientCache;
 import io.sealift.protocol.message.AgentErrorResponse;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyTestRequest;
@@ -24,8 +24,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks one of a region's agents to test whether an encryption key is usable. Each TLS connection trusts only the certificate that
- * the agent announced. Safe for use by many threads.
+ * Asks one of a region's agents to test whether an encryption key is usable. Each TLS connection
+ * trusts only the certificate that the agent announced. Safe for use by many threads.
  */
 public final class KeyCheckClient {
   // The timeout is short, because a user waits for the result of the dry run that checks the key.
@@ -36,7 +36,7 @@ public final class KeyCheckClient {
   private final LiveAgents agents;
   private final TicketSigner tickets;
   private final InstantSource clock;
-  private final PinnedClients clients = new PinnedClients();
+  private final PinnedTlsClientCache clients = new PinnedTlsClientCache();
 
   public KeyCheckClient(LiveAgents agents, TicketSigner tickets, InstantSource clock) {
     this.agents = agents;
@@ -45,8 +45,9 @@ public final class KeyCheckClient {
   }
 
   /**
-   * Asks an agent of the region to test an encryption key. The result is empty if the key works, and otherwise the reason. The reason is
-   * {@link FailureCode#NO_AGENT} if no agent answers within seconds.
+   * Asks an agent of the region to test an encryption key. The result is empty if the key works,
+   * and otherwise the reason. The reason is {@link FailureCode#NO_AGENT} if no agent answers within
+   * seconds.
    */
   public CompletionStage<Optional<FailureCode>> checkKey(
       RegionId region, KeyTestRequest trial, TraceParent trace) {

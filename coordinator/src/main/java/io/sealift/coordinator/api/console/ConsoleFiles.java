@@ -104,7 +104,10 @@ final class ConsoleFiles {
           "versions/rule.js",
           "versions/table.js");
 
-  /** The script of a demo page that shows all UI components of the console. Only the class path of tests contains it. */
+  /**
+   * The script of a demo page that shows all UI components of the console. Only the class path of
+   * tests contains it.
+   */
   private static final String DESIGN = "design.js";
 
   private static final String FOLDER = "/io/sealift/coordinator/console/";
@@ -153,7 +156,8 @@ final class ConsoleFiles {
     return name.equals(PAGE) ? withModules(content) : content;
   }
 
-  // Adds modulepreload links to the HTML page, so that the browser requests all modules at once. Otherwise, it requests a module only after it has
+  // Adds modulepreload links to the HTML page, so that the browser requests all modules at once.
+  // Otherwise, it requests a module only after it has
   // read the one that imports it.
   private static byte[] withModules(byte[] page) {
     String links =
@@ -172,7 +176,8 @@ final class ConsoleFiles {
     files.put(name, ConsoleFile.of(type, content));
   }
 
-  // Rewrites a library's import of "preact" to a relative URL, because browsers cannot resolve package names. An import map could, but it would be an inline script,
+  // Rewrites a library's import of "preact" to a relative URL, because browsers cannot resolve
+  // package names. An import map could, but it would be an inline script,
   // which the content security policy forbids.
   private static byte[] ofLibrary(byte[] content) {
     return new String(content, UTF_8)

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.access.KafkaAccess;
+import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.AccessKeyUseTracker;
 import io.sealift.coordinator.account.Permissions;
@@ -15,9 +15,9 @@ import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.rules.AccessKeyResources;
-import io.sealift.coordinator.rules.AccountRules;
+import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ImageNameId;
@@ -54,12 +54,12 @@ import java.util.stream.Stream;
 
 /** {@code /v1/accounts}, for administrators. A secret is returned only when it is created. */
 public record AccountsResource(
-    ClusterView view,
+    ClusterStateReplica view,
     CommandGateway commands,
     AccessKeyFactory mint,
     AccessKeyUseTracker lastUses,
     ClusterCertificates certificates,
-    KafkaAccess kafka) {
+    KafkaAccessProvisioner kafka) {
   private static final String ACCOUNT = "accountId";
   private static final String KEY = "accessKeyId";
 
@@ -164,7 +164,8 @@ public record AccountsResource(
       return commands.send(call, command, key -> Response.ok(shown));
     }
     // Validate the command first, so that a refused request leaves no topic behind.
-    var unused = view.read(state -> new AccountRules(state, call.account()).addKey(command));
+    var unused =
+        view.read(state -> new AccountCommandValidator(state, call.account()).addKey(command));
     return kafka
         .createTopic(producer.get())
         .thenCompose(created -> commands.send(call, command, key -> key))
@@ -179,10 +180,14 @@ public record AccountsResource(
           "allow",
           "a Kafka producer reads all events of its account, so its key can have no scope");
     }
-    return view.read(state -> new AccountRules(state, call.account()).account(account)).accountId();
+    return view.read(state -> new AccountCommandValidator(state, call.account()).account(account))
+        .accountId();
   }
 
-  /** Enables, disables or deletes an access key. For a Kafka producer's key, responds only after Kafka's ACLs are updated. */
+  /**
+   * Enables, disables or deletes an access key. For a Kafka producer's key, responds only after
+   * Kafka's ACLs are updated.
+   */
   private CompletionStage<Response> change(
       RestCall call, ChangeAccessKey command, Function<String, Response> answer) {
     boolean produces =
@@ -200,7 +205,8 @@ public record AccountsResource(
     if (body.allow().isEmpty() && (body.regions().isPresent() || body.images().isPresent())) {
       throw RefusedException.invalid("allow", "is needed with regions or images");
     }
-    // Refuse empty lists: a script that sends one by mistake must not get a key for all regions or images.
+    // Refuse empty lists: a script that sends one by mistake must not get a key for all regions or
+    // images.
     if (Stream.of(body.regions(), body.images())
         .flatMap(Optional::stream)
         .anyMatch(List::isEmpty)) {

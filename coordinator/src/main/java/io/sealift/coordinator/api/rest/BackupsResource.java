@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The REST endpoints for backups and the recovery key. The secret recovery key itself is never sent. Only for administrators. */
+/**
+ * The REST endpoints for backups and the recovery key. The secret recovery key itself is never
+ * sent. Only for administrators.
+ */
 public record BackupsResource(ClusterBackups backups) {
   private static final int PIECE_BYTES = 512 << 10;
 
@@ -80,7 +83,10 @@ public record BackupsResource(ClusterBackups backups) {
     }
   }
 
-  /** Sets the cluster's public recovery key. If there already is one, it must have signed the new key. The request is idempotent. */
+  /**
+   * Sets the cluster's public recovery key. If there already is one, it must have signed the new
+   * key. The request is idempotent.
+   */
   private CompletionStage<Response> setRecoveryKey(RestCall call) {
     call.requireAdministrator();
     NewRecoveryKey body = call.body(NewRecoveryKey.class);
@@ -105,7 +111,8 @@ public record BackupsResource(ClusterBackups backups) {
   }
 
   /**
-   * Records that an administrator has opened the backups with the recovery key. This clears the warning that the key is untested.
+   * Records that an administrator has opened the backups with the recovery key. This clears the
+   * warning that the key is untested.
    */
   private CompletionStage<Response> noteRecoveryKeyCheck(RestCall call) {
     call.requireAdministrator();

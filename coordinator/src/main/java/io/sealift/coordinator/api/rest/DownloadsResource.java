@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.rules.ImageUsabilityRules;
+import io.sealift.coordinator.rules.ImageUsabilityValidator;
 import io.sealift.coordinator.rules.ReadSourceSelector;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
@@ -44,9 +44,10 @@ public record DownloadsResource(TransferTicketIssuer offers) {
         call.read(
             state -> {
               Image image = visible(state, call, id);
-              // Require a usable image only if this copy will be read. A caller who has reported wrong bytes is redirected to another copy.
+              // Require a usable image only if this copy will be read. A caller who has reported
+              // wrong bytes is redirected to another copy.
               if (trusted(state, call, image).equals(image)) {
-                ImageUsabilityRules.require(state, image);
+                ImageUsabilityValidator.require(state, image);
               }
               return disks(state, call, image, source(state, call, image));
             });
@@ -55,7 +56,9 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Returns a read ticket for each disk of an image. Unlike a download, this also works for a damaged image, and for a running copy, which is read from its source. After status 503, clients should wait and retry.
+   * Returns a read ticket for each disk of an image. Unlike a download, this also works for a
+   * damaged image, and for a running copy, which is read from its source. After status 503, clients
+   * should wait and retry.
    */
   private CompletionStage<Response> readImage(RestCall call) {
     call.requireNoBody();
@@ -82,7 +85,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
       throw RefusedException.notFound("snapshotId", "there is no " + disk);
     }
     return call.send(
-        new HealthCommand.ReportMismatch(disk, call.identity().accessKeyId()),
+        new SnapshotRepairCommand.ReportMismatch(disk, call.identity().accessKeyId()),
         reported -> Response.empty());
   }
 
@@ -115,7 +118,8 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Returns the image with this id or, if that copy failed or was lost, the copy that replaced it. Linked disks keep using the old id.
+   * Returns the image with this id or, if that copy failed or was lost, the copy that replaced it.
+   * Linked disks keep using the old id.
    */
   private static Image current(ClusterState state, RestCall call, ImageId id) {
     Image image = visible(state, call, id);
@@ -141,8 +145,12 @@ public record DownloadsResource(TransferTicketIssuer offers) {
     return ReadSourceSelector.of(state, image, other -> mayRead(state, call, other));
   }
 
-  /** Selects the copy to read, and returns its disks and the access rights on which their tickets depend. 
- * @param usual the copy that is read unless the caller has reported wrong bytes from it */
+  /**
+   * Selects the copy to read, and returns its disks and the access rights on which their tickets
+   * depend.
+   *
+   * @param usual the copy that is read unless the caller has reported wrong bytes from it
+   */
   private TransferTicketIssuer.Downloads disks(
       ClusterState state, RestCall call, Image image, Image usual) {
     Image source = trusted(state, call, usual);

@@ -17,9 +17,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** For a dry run of a copy, asks the agents of all target regions in parallel whether the chosen encryption keys work. */
+/**
+ * For a dry run of a copy, asks the agents of all target regions in parallel whether the chosen
+ * encryption keys work.
+ */
 public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker agents) {
-  /** Asks one of a region's agents to test an encryption key. The answer is empty if the key works, or else the reason. */
+  /**
+   * Asks one of a region's agents to test an encryption key. The answer is empty if the key works,
+   * or else the reason.
+   */
   @FunctionalInterface
   public interface KeyChecker {
     CompletionStage<Optional<FailureCode>> ask(
@@ -27,7 +33,8 @@ public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker agents) {
   }
 
   /**
-   * Tests each target's encryption key, and returns the targets with the results added. Skips targets that already have a problem or need no copy.
+   * Tests each target's encryption key, and returns the targets with the results added. Skips
+   * targets that already have a problem or need no copy.
    */
   CompletionStage<List<PlannedTarget>> tried(
       AccountId account, TraceParent trace, List<PlannedTarget> targets) {

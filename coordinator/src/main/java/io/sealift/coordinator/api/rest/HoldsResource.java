@@ -5,15 +5,17 @@ import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.model.ImageId;
-import io.sealift.protocol.api.HoldApi;
-import io.sealift.protocol.api.HoldApi.HoldAdded;
-import io.sealift.protocol.api.HoldApi.NewHold;
+import io.sealift.protocol.api.ImageHoldApi;
+import io.sealift.protocol.api.ImageHoldApi.HoldAdded;
+import io.sealift.protocol.api.ImageHoldApi.NewHold;
 import io.sealift.protocol.api.RefusedException;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** The REST endpoints for holds, which protect an image from deletion while a linked disk needs it. */
+/**
+ * The REST endpoints for holds, which protect an image from deletion while a linked disk needs it.
+ */
 public final class HoldsResource {
   private static final String ID = "imageId";
   private static final Pattern DISK_ID =
@@ -21,12 +23,13 @@ public final class HoldsResource {
 
   public void addTo(Routes routes) {
     routes
-        .forViewersToo(HoldApi.ADD_HOLD, this::addHold)
-        .deleteForViewersToo(HoldApi.REMOVE_HOLD, this::removeHold);
+        .forViewersToo(ImageHoldApi.ADD_HOLD, this::addHold)
+        .deleteForViewersToo(ImageHoldApi.REMOVE_HOLD, this::removeHold);
   }
 
   /**
-   * Adds a hold, which protects one of your images from deletion and retention. Repeating the request returns the same hold.
+   * Adds a hold, which protects one of your images from deletion and retention. Repeating the
+   * request returns the same hold.
    */
   private CompletionStage<Response> addHold(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);

@@ -8,7 +8,7 @@ import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.command.Command.VerifyImage;
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
@@ -35,7 +35,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The REST endpoints under {@code /v1/images}, which list, create, tag, verify, repair and delete images. */
+/**
+ * The REST endpoints under {@code /v1/images}, which list, create, tag, verify, repair and delete
+ * images.
+ */
 public record ImagesResource(CatalogReader catalog) {
 
   private static final String ID = "imageId";
@@ -127,7 +130,7 @@ public record ImagesResource(CatalogReader catalog) {
    */
   private CompletionStage<Response> repairImage(RestCall call) {
     return call.send(
-        new HealthCommand.RepairImage(
+        new SnapshotRepairCommand.RepairImage(
             call.id("imageId", ImageId::new), call.body(ImageRepair.class).from()),
         jobs ->
             Response.accepted(

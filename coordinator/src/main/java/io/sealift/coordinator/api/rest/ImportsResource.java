@@ -2,7 +2,7 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.CompleteImport;
@@ -12,8 +12,8 @@ import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
-import io.sealift.coordinator.rules.ImportComparison;
-import io.sealift.coordinator.rules.QuotaRules;
+import io.sealift.coordinator.rules.ImportVersionMatcher;
+import io.sealift.coordinator.rules.QuotaValidator;
 import io.sealift.coordinator.rules.SeedKeyPermissions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -38,11 +38,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
-/** The REST endpoints under {@code /v1/imports}, which start and complete imports and issue their upload tickets. */
+/**
+ * The REST endpoints under {@code /v1/imports}, which start and complete imports and issue their
+ * upload tickets.
+ */
 public record ImportsResource(TransferTicketIssuer offers) {
   private static final String ID = "jobId";
 
-  /** The body limit of the request that completes an import. It is large, because the request lists the data segments of every disk. A disk of 32 TiB has 32,768 segments. */
+  /**
+   * The body limit of the request that completes an import. It is large, because the request lists
+   * the data segments of every disk. A disk of 32 TiB has 32,768 segments.
+   */
   private static final int MAX_COMPLETE_BYTES = 1 << 20;
 
   private static final Refusal NO_UPLOADS =
@@ -62,7 +68,9 @@ public record ImportsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Starts the import of a new version, resumes an unfinished import, or reports that the version already exists. The request is idempotent, even with another request token. The status is 202 if there is a job.
+   * Starts the import of a new version, resumes an unfinished import, or reports that the version
+   * already exists. The request is idempotent, even with another request token. The status is 202
+   * if there is a job.
    */
   private CompletionStage<Response> createImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);
@@ -76,7 +84,8 @@ public record ImportsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Predicts the result of an import request without changing anything. If the request lists no disks, only its other fields are validated.
+   * Predicts the result of an import request without changing anything. If the request lists no
+   * disks, only its other fields are validated.
    */
   private CompletionStage<Response> checkImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);
@@ -87,7 +96,8 @@ public record ImportsResource(TransferTicketIssuer offers) {
   }
 
   private static ImportAnswer check(ClusterState state, RestCall call, ImportRequest request) {
-    var comparison = new ImportComparison(state, call.account(), request, call.identity()::covers);
+    var comparison =
+        new ImportVersionMatcher(state, call.account(), request, call.identity()::covers);
     return SeedKeyPermissions.of(state, call.account(), call.identity().scope())
         .map(key -> comparison.answer(key.verdict(request)))
         .orElseGet(comparison::check);
@@ -121,7 +131,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
                 call.now())));
   }
 
-  private static PendingUpload found(ClusterState state, Identity caller, TargetCopy target) {
+  private static PendingUpload found(ClusterState state, CallerIdentity caller, TargetCopy target) {
     if (!(target.state() instanceof TargetState.Creating)) {
       throw RefusedException.conflict(
           "jobId", "the import accepts blocks only while it is CREATING");
@@ -134,7 +144,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
   }
 
   private static TransferTicketIssuer.Upload disk(
-      ClusterState state, Identity caller, TargetCopy target, int position) {
+      ClusterState state, CallerIdentity caller, TargetCopy target, int position) {
     SnapshotId id = target.snapshots().get(position);
     Snapshot snapshot =
         state
@@ -148,7 +158,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
             .orElseThrow(
                 () -> RefusedException.conflict("jobId", "the import is not prepared yet")),
         new DeltaBaseSelector(state).ofImport(target, position, snapshot, caller::covers),
-        QuotaRules.remainingBytes(state, target.account(), target.region()),
+        QuotaValidator.remainingBytes(state, target.account(), target.region()),
         state.segments().of(id).values().stream()
             .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
             .toList());

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.http.Response;
@@ -59,7 +59,10 @@ public record JobsResource(
         .post(JobApi.LIMIT_JOB, this::limitJob);
   }
 
-  /** Returns the account's jobs, the newest first. Archived jobs are ordered by the time of archiving. */
+  /**
+   * Returns the account's jobs, the newest first. Archived jobs are ordered by the time of
+   * archiving.
+   */
   private Response listJobs(RestCall call) {
     JobQuery query = call.query(JobQuery.class);
     call.requireListAccess(query.allAccounts());
@@ -143,8 +146,8 @@ public record JobsResource(
   }
 
   /**
-   * Streams the job's state as server-sent events: at each change, and at least once a second. The stream ends after the event in
-   * which the job has ended.
+   * Streams the job's state as server-sent events: at each change, and at least once a second. The
+   * stream ends after the event in which the job has ended.
    */
   private Response followJob(RestCall call) {
     CopyJobId id = jobId(call);
@@ -169,7 +172,7 @@ public record JobsResource(
 
   /** Hides base images outside the caller's scope. Another access key may have chosen them. */
   private static JobJson inScope(RestCall call, JobJson job) {
-    Identity caller = call.identity();
+    CallerIdentity caller = call.identity();
     Predicate<BaseJson> isSeen =
         base ->
             caller.scope().isEmpty()

@@ -13,8 +13,8 @@ import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.query.RegionReader;
-import io.sealift.coordinator.rules.JoinRules;
-import io.sealift.coordinator.rules.JoinedMachineKeys;
+import io.sealift.coordinator.rules.JoinTokenValidator;
+import io.sealift.coordinator.rules.JoinedMachineAccessKeys;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JoinTokens;
@@ -50,8 +50,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The REST endpoints with which machines join the cluster: the cluster's certificates and its authority, the creation of join tokens,
- * and {@code /v1/join}. A join token in the body authenticates the requests of a new machine.
+ * The REST endpoints with which machines join the cluster: the cluster's certificates and its
+ * authority, the creation of join tokens, and {@code /v1/join}. A join token in the body
+ * authenticates the requests of a new machine.
  */
 public record JoinResource(
     ClusterCertificates certificates,
@@ -59,7 +60,10 @@ public record JoinResource(
     AuthFailureLimiter refusals,
     ClusterBackups backups,
     AccessKeyFactory mint) {
-  /** The body limit of the request that creates a join token. That request may carry a key ring backup in base64. */
+  /**
+   * The body limit of the request that creates a join token. That request may carry a key ring
+   * backup in base64.
+   */
   private static final int MAX_TOKEN_BODY_BYTES = 1 << 20;
 
   /** A time before this program was written. A clock that shows an earlier time is wrong. */
@@ -75,8 +79,8 @@ public record JoinResource(
   }
 
   /**
-   * Returns the settings that a machine needs to join its region, and whether the region's agents run. Does not use up the
-   * token.
+   * Returns the settings that a machine needs to join its region, and whether the region's agents
+   * run. Does not use up the token.
    */
   private CompletionStage<Response> getJoinStatus(RestCall call) {
     JoinTokens tokens = admit(call);
@@ -105,7 +109,10 @@ public record JoinResource(
                         imagesOf))));
   }
 
-  /** Joins a machine to its region by issuing a certificate for its public key. Afterwards, the join token works only with that public key. */
+  /**
+   * Joins a machine to its region by issuing a certificate for its public key. Afterwards, the join
+   * token works only with that public key.
+   */
   private CompletionStage<Response> join(RestCall call) {
     JoinTokens tokens = admit(call);
     Joining body = call.body(Joining.class);
@@ -136,7 +143,8 @@ public record JoinResource(
   }
 
   /**
-   * Returns the id of the access key that the joining machine got through this join token. Empty if there is no such enabled key, or if {@code login} has neither its id nor its secret.
+   * Returns the id of the access key that the joining machine got through this join token. Empty if
+   * there is no such enabled key, or if {@code login} has neither its id nor its secret.
    */
   private Optional<String> accessKeyId(
       RestCall call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
@@ -156,7 +164,8 @@ public record JoinResource(
    */
   private String sign(RestCall call, JoinTokens tokens, PublicKey key) {
     AuthoritySettings own = certificates.requireAuthority();
-    // If the local clock is behind the last time confirmed in the journal, date the certificate by the journal. Otherwise the certificate could
+    // If the local clock is behind the last time confirmed in the journal, date the certificate by
+    // the journal. Otherwise the certificate could
     // be expired once the clock is corrected.
     Instant confirmed = call.read(state -> ClockReading.confirmed(state, call.now()));
     Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();
@@ -185,7 +194,7 @@ public record JoinResource(
     Instant now = call.now();
     try {
       JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class), Optional.empty());
-      JoinTokens tokens = call.read(state -> JoinRules.requireValidToken(state, use, now));
+      JoinTokens tokens = call.read(state -> JoinTokenValidator.requireValidToken(state, use, now));
       call.audit()
           .setCaller(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
       return tokens;
@@ -202,7 +211,7 @@ public record JoinResource(
   }
 
   private static JoinToken token(Joining body) {
-    return JoinToken.parse(body.token()).orElseThrow(JoinRules::unknown);
+    return JoinToken.parse(body.token()).orElseThrow(JoinTokenValidator::unknown);
   }
 
   private static PublicKey key(Joining body) {
@@ -246,7 +255,8 @@ public record JoinResource(
         body.imagesOf().isPresent()
             ? body.imagesOf().filter(name -> !name.equals(NewJoinToken.NO_ACCOUNT))
             : call.read(
-                    state -> new JoinedMachineKeys(state, region).defaultAccount(call.account()))
+                    state ->
+                        new JoinedMachineAccessKeys(state, region).defaultAccount(call.account()))
                 .map(AccountId::value);
     imagesOf.ifPresent(name -> call.audit().addIds("accountId", name));
     body.keyRing().ifPresent(ring -> backups.joinKeyRings().put(token, ring));
@@ -272,7 +282,7 @@ public record JoinResource(
   private static JoinTokens.Token stored(RestCall call, RegionId region, JoinToken token) {
     return call.read(state -> state.find(JoinTokens.class, JoinTokens.KIND + region))
         .flatMap(all -> all.find(token.id()))
-        .orElseThrow(JoinRules::unknown);
+        .orElseThrow(JoinTokenValidator::unknown);
   }
 
   private List<X509Certificate> authorities(RestCall call) {

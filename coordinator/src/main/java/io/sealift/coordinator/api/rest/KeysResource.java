@@ -11,7 +11,7 @@ import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
-import io.sealift.coordinator.rules.KeyRules;
+import io.sealift.coordinator.rules.KeyChangeValidator;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
@@ -83,7 +83,7 @@ public record KeysResource(CatalogReader catalog) {
     String name = call.body(KeyName.class).name();
     KeyId id = call.id(ID, KeyId::new);
     Optional<CatalogCommand.PutAlias> command =
-        call.read(state -> new KeyRules(state, call.account()).naming(id, name));
+        call.read(state -> new KeyChangeValidator(state, call.account()).naming(id, name));
     if (command.isEmpty()) {
       return CompletableFuture.completedFuture(key(call, id));
     }

@@ -1,36 +1,36 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
-import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.query.ImageNameReader;
+import io.sealift.coordinator.query.ImageNameScopeFilter;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.NameQuery;
-import io.sealift.coordinator.query.NameReader;
-import io.sealift.coordinator.query.NameScopeFilter;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ReleasableVersions;
-import io.sealift.coordinator.rules.ReplicationRetryRules;
-import io.sealift.coordinator.rules.ReplicationRules;
+import io.sealift.coordinator.rules.ReplicationRetryPolicy;
+import io.sealift.coordinator.rules.ReplicationRuleValidator;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.RefusedException;
@@ -58,10 +58,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Image names are passed in the query or the
- * body, because paths allow only a few characters.
+ * {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Image names are passed in the
+ * query or the body, because paths allow only a few characters.
  */
-public record NamesResource(NameReader names) {
+public record NamesResource(ImageNameReader names) {
 
   public void addTo(Routes routes) {
     routes
@@ -75,8 +75,8 @@ public record NamesResource(NameReader names) {
         .post(VersionApi.UNPIN_VERSION, changeVersion(VersionAction.UNPIN))
         .post(VersionApi.SIGN_VERSION, this::signVersion)
         .post(VersionApi.DELETE_VERSIONS, this::deleteVersions)
-        .forViewersToo(FollowApi.REPORT_HOST, this::reportHost)
-        .forViewersToo(FollowApi.REMOVE_HOST, this::removeHost)
+        .forViewersToo(HostReportApi.REPORT_HOST, this::reportHost)
+        .forViewersToo(HostReportApi.REMOVE_HOST, this::removeHost)
         .get(VersionApi.LOOK_UP_IMAGE, this::lookUpImage, ImageLookup.class);
   }
 
@@ -110,7 +110,8 @@ public record NamesResource(NameReader names) {
                   plan(
                       call,
                       state,
-                      new ReplicationRules(state, names.policy(), call.account()).check(body),
+                      new ReplicationRuleValidator(state, names.policy(), call.account())
+                          .check(body),
                       List.of()));
       return CompletableFuture.completedFuture(Response.ok(planned));
     }
@@ -121,7 +122,7 @@ public record NamesResource(NameReader names) {
                     .flatMap(found -> found.named().newestFirst())
                     .toList());
     return call.send(
-        new NameCommand.Replicate(body),
+        new ImageVersionCommand.Replicate(body),
         name -> {
           ReplicationPlan planned =
               call.read(
@@ -129,17 +130,18 @@ public record NamesResource(NameReader names) {
                       plan(
                           call,
                           state,
-                          NameRecord.of(state, new ImageNameId(call.account(), name)),
+                          ImageNameRecord.of(state, new ImageNameId(call.account(), name)),
                           before));
           return Response.ok(planned);
         });
   }
 
   /**
-   * Lists the copies, releases and deletions that a rule causes. {@code before} lists the versions before the rule was saved, because saving it may already have released or deleted some.
+   * Lists the copies, releases and deletions that a rule causes. {@code before} lists the versions
+   * before the rule was saved, because saving it may already have released or deleted some.
    */
   private ReplicationPlan plan(
-      RestCall call, ClusterState state, NameRecord wanted, List<Version> before) {
+      RestCall call, ClusterState state, ImageNameRecord wanted, List<Version> before) {
     ImageVersions named = new ImageVersions(state, wanted.id());
     List<PlannedCopy> copies = new ArrayList<>();
     List<Integer> releases = new ArrayList<>();
@@ -165,7 +167,7 @@ public record NamesResource(NameReader names) {
                                     image ->
                                         image.isFinished() && !ImageVersions.isFailedOrLost(image))
                                 .isEmpty())
-                    .filter(region -> !ReplicationRetryRules.isAwaited(state, version, region))
+                    .filter(region -> !ReplicationRetryPolicy.isAwaited(state, version, region))
                     .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
               }
               for (VersionId version : named.newestFirst().map(Version::id).toList()) {
@@ -203,7 +205,8 @@ public record NamesResource(NameReader names) {
     String name = call.body(NameChoice.class).name();
     audit(call, name, NamesResource::newest);
     return call.send(
-        new NameCommand.StopReplication(name), stopped -> Response.ok(named(call, stopped)));
+        new ImageVersionCommand.StopReplication(name),
+        stopped -> Response.ok(named(call, stopped)));
   }
 
   private RouteHandler changeVersion(VersionAction action) {
@@ -214,7 +217,7 @@ public record NamesResource(NameReader names) {
       }
       audit(call, body.image(), NamesResource::named);
       return call.send(
-          new NameCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
+          new ImageVersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
           version -> {
             // Audits the version that the engine has chosen, because the latest may have moved
             // meanwhile.
@@ -233,7 +236,8 @@ public record NamesResource(NameReader names) {
     audit(call, body.image(), NamesResource::named);
     var unused = call.read(state -> reference(state, call, body.image()));
     return call.send(
-        new NameCommand.SignVersion(body.image(), body.signature()), name -> Response.empty());
+        new ImageVersionCommand.SignVersion(body.image(), body.signature()),
+        name -> Response.empty());
   }
 
   private NameJson named(RestCall call, String name) {
@@ -244,7 +248,9 @@ public record NamesResource(NameReader names) {
         });
   }
 
-  /** Adds the versions and images that a reference such as {@code web:7} means to the audit record. */
+  /**
+   * Adds the versions and images that a reference such as {@code web:7} means to the audit record.
+   */
   static void audit(RestCall call, String text, Function<ImageReference, Stream<Version>> chosen) {
     Map<Integer, List<String>> images = new HashMap<>();
     call.services()
@@ -267,7 +273,8 @@ public record NamesResource(NameReader names) {
   }
 
   /**
-   * Returns the newest version of an image name. The audit log, which must not contain names, records that version's image ids instead.
+   * Returns the newest version of an image name. The audit log, which must not contain names,
+   * records that version's image ids instead.
    */
   private static Stream<Version> newest(ImageReference reference) {
     return reference.named().newestFirst().limit(1);
@@ -285,12 +292,14 @@ public record NamesResource(NameReader names) {
         .filter(version -> reference.number().orElse(version.number()) == version.number());
   }
 
-  /** Deletes a version or all versions of a name. If any of their images cannot be deleted, none is. */
+  /**
+   * Deletes a version or all versions of a name. If any of their images cannot be deleted, none is.
+   */
   private CompletionStage<Response> deleteVersions(RestCall call) {
     VersionDeletion body = call.body(VersionDeletion.class);
     audit(call, body.image(), NamesResource::all);
     return call.send(
-        new NameCommand.DeleteVersions(
+        new ImageVersionCommand.DeleteVersions(
             body.image(),
             body.region(),
             body.allVersions().orElse(false),
@@ -301,16 +310,16 @@ public record NamesResource(NameReader names) {
 
   /** Records which version a host's VM template has, or why the host failed to update it. */
   private CompletionStage<Response> reportHost(RestCall call) {
-    FollowApi.HostReport body = call.body(FollowApi.HostReport.class);
+    HostReportApi.HostReport body = call.body(HostReportApi.HostReport.class);
     requireScope(call, body.image(), body.region());
-    return call.send(new NameCommand.ReportHost(body), name -> Response.empty());
+    return call.send(new ImageVersionCommand.ReportHost(body), name -> Response.empty());
   }
 
   /** Removes a host from the hosts that follow an image name. Its next report adds it again. */
   private CompletionStage<Response> removeHost(RestCall call) {
-    FollowApi.HostRemoval body = call.body(FollowApi.HostRemoval.class);
+    HostReportApi.HostRemoval body = call.body(HostReportApi.HostRemoval.class);
     requireScope(call, body.image(), body.region());
-    return call.send(new NameCommand.RemoveHost(body), name -> Response.empty());
+    return call.send(new ImageVersionCommand.RemoveHost(body), name -> Response.empty());
   }
 
   private static void requireScope(RestCall call, String image, RegionId region) {
@@ -327,8 +336,11 @@ public record NamesResource(NameReader names) {
     Optional<RegionId> region =
         query
             .region()
-            .map(named -> FieldRules.region("region", named, call.read(ClusterState::regions)));
-    Identity caller = call.identity();
+            .map(
+                named ->
+                    RequestFieldValidator.region(
+                        "region", named, call.read(ClusterState::regions)));
+    CallerIdentity caller = call.identity();
     region.ifPresent(named -> Permissions.requireRegion(caller, named.value()));
     ImageFound found =
         call.read(state -> found(call, reference(state, call, text), caller, region));
@@ -336,20 +348,20 @@ public record NamesResource(NameReader names) {
   }
 
   private static ImageReference reference(ClusterState state, RestCall call, String text) {
-    Identity caller = call.identity();
+    CallerIdentity caller = call.identity();
     return ImageReference.find(state, call.account(), text)
         .filter(
             found ->
                 caller
                         .scope()
-                        .map(scope -> new NameScopeFilter(scope).shows(found.named()))
+                        .map(scope -> new ImageNameScopeFilter(scope).shows(found.named()))
                         .orElse(true)
                     && found.image().map(caller::covers).orElse(true))
         .orElseThrow(() -> AccountResources.noImage(text));
   }
 
   private ImageFound found(
-      RestCall call, ImageReference reference, Identity caller, Optional<RegionId> region) {
+      RestCall call, ImageReference reference, CallerIdentity caller, Optional<RegionId> region) {
     Instant now = call.now();
     CatalogReader catalog = names.catalog();
     ImageVersions named = reference.named();

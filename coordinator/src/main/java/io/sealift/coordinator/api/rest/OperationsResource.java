@@ -5,8 +5,8 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.AccountId;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The REST endpoints under {@code /v1/operations}, which show and cancel operations. */
-public record OperationsResource(CatalogReader catalog, Archive archive) {
+public record OperationsResource(CatalogReader catalog, JobArchive archive) {
   private static final String ID = "operationId";
 
   /**

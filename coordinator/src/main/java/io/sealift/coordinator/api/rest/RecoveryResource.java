@@ -6,7 +6,7 @@ import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.query.RestoreReader;
+import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RecoveryApi;
@@ -64,7 +64,10 @@ public final class RecoveryResource {
         OperationsResource::accepted);
   }
 
-  /** Accepts that the region's missing key ring, or the keys missing from its outdated key ring, are lost. */
+  /**
+   * Accepts that the region's missing key ring, or the keys missing from its outdated key ring, are
+   * lost.
+   */
   private CompletionStage<Response> acceptKeyRing(RestCall call) {
     call.requireAdministrator();
     AcceptKeyRing body = call.body(AcceptKeyRing.class);
@@ -74,10 +77,13 @@ public final class RecoveryResource {
         OperationsResource::accepted);
   }
 
-  /** Shows the progress after a restore: which regions' stores were compared with the catalogue, and which access keys and shares are suspended. */
+  /**
+   * Shows the progress after a restore: which regions' stores were compared with the catalogue, and
+   * which access keys and shares are suspended.
+   */
   private Response getRestore(RestCall call) {
     call.requireAdministrator();
-    return Response.ok(call.read(state -> new RestoreReader(state).read()));
+    return Response.ok(call.read(state -> new RestoreStatusReader(state).read()));
   }
 
   /** Confirms a restore, which reactivates the suspended access keys and shares. */

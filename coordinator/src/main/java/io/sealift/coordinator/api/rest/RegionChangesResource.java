@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.access.KafkaAccess;
+import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.rules.RegionRemoval;
-import io.sealift.coordinator.rules.RegionRules;
+import io.sealift.coordinator.rules.RegionRemovalCheck;
+import io.sealift.coordinator.rules.RegionSettingsValidator;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Adds, changes and removes regions. Only for administrators. */
-public record RegionChangesResource(KafkaAccess topics) {
+public record RegionChangesResource(KafkaAccessProvisioner topics) {
 
   public void addTo(Routes routes) {
     routes
@@ -37,7 +37,7 @@ public record RegionChangesResource(KafkaAccess topics) {
   private CompletionStage<Response> addRegion(RestCall call) {
     call.requireAdministrator();
     RegionId id = call.body(NewRegion.class).region();
-    RegionRules.requireFreeName(id);
+    RegionSettingsValidator.requireFreeName(id);
     Region region = call.read(state -> Region.added(state, id, topics.lowestGeneration()));
     return topics
         .create(region)
@@ -52,7 +52,9 @@ public record RegionChangesResource(KafkaAccess topics) {
   }
 
   /**
-   * Lets a new machine replace a region's lost one: revokes the old certificates, and abandons the old store and key ring. The region must have no running agent. The region keeps its settings and rules.
+   * Lets a new machine replace a region's lost one: revokes the old certificates, and abandons the
+   * old store and key ring. The region must have no running agent. The region keeps its settings
+   * and rules.
    */
   private CompletionStage<Response> replaceMachine(RestCall call) {
     RegionId region = known(call).region();
@@ -88,7 +90,7 @@ public record RegionChangesResource(KafkaAccess topics) {
   private Response getRegionRemoval(RestCall call) {
     RegionId region = known(call).region();
     call.requireAccessTo(Optional.empty());
-    return Response.ok(call.read(state -> new RegionRemoval(state, region).impact()));
+    return Response.ok(call.read(state -> new RegionRemovalCheck(state, region).impact()));
   }
 
   /** Removes a region, and ends its access to Kafka and to other agents. Can be repeated. */

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The REST endpoints for a site's {@code sealift doctor} results and recent log. Only for administrators, because a log names the images
- * of all accounts.
+ * The REST endpoints for a site's {@code sealift doctor} results and recent log. Only for
+ * administrators, because a log names the images of all accounts.
  */
 public record RegionLogsResource(SiteDiagnosisStore diagnoses) {
   public void addTo(Routes routes) {
@@ -21,14 +21,17 @@ public record RegionLogsResource(SiteDiagnosisStore diagnoses) {
         .post(DiagnosisApi.REQUEST_REGION_LOGS, this::requestRegionLogs);
   }
 
-  /** Shows the last diagnostic results and log that each agent of the region has sent, and the reason for its last outage. */
+  /**
+   * Shows the last diagnostic results and log that each agent of the region has sent, and the
+   * reason for its last outage.
+   */
   private Response getRegionLogs(RestCall call) {
     return Response.ok(diagnoses.of(region(call), call.now()));
   }
 
   /**
-   * Asks the region's agents to run their diagnostic checks, and to send the results and their log. They have answered when {@code waiting}
-   * is false.
+   * Asks the region's agents to run their diagnostic checks, and to send the results and their log.
+   * They have answered when {@code waiting} is false.
    */
   private CompletionStage<Response> requestRegionLogs(RestCall call) {
     RegionId region = region(call);

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
@@ -31,7 +31,8 @@ import java.util.function.Predicate;
  * Shows the cluster: {@code /v1/regions}, {@code /v1/agents}, {@code /v1/links}, {@code /v1/sites}
  * and {@code /v1/problems}.
  *
- * @param signingKeys the coordinators' public keys, with which hosts verify what agents tell them about images
+ * @param signingKeys the coordinators' public keys, with which hosts verify what agents tell them
+ *     about images
  */
 public record RegionsResource(
     RegionReader regions, int maxTargets, ProblemMonitor problems, List<String> signingKeys) {
@@ -56,8 +57,9 @@ public record RegionsResource(
             ProgramJson.of(ProgramRelease.CURRENT)));
   }
 
-  // Selects the accounts that a region's statistics include: all for an administrator, otherwise the caller's own. None for a scoped access key, because the images may be outside its scope.
-  private static Predicate<AccountId> counted(Identity identity) {
+  // Selects the accounts that a region's statistics include: all for an administrator, otherwise
+  // the caller's own. None for a scoped access key, because the images may be outside its scope.
+  private static Predicate<AccountId> counted(CallerIdentity identity) {
     if (identity.scope().isPresent()) {
       return account -> false;
     }
@@ -83,8 +85,9 @@ public record RegionsResource(
   }
 
   /**
-   * Returns the agents that serve the hosts of each site, and the public keys that verify their responses. It first waits up to 3 seconds until all running agents have applied the latest changes. So call it after a release
-   * or a withdrawal, to learn which sites are behind.
+   * Returns the agents that serve the hosts of each site, and the public keys that verify their
+   * responses. It first waits up to 3 seconds until all running agents have applied the latest
+   * changes. So call it after a release or a withdrawal, to learn which sites are behind.
    */
   private CompletionStage<Response> listSites(RestCall call) {
     Set<RegionId> covered = new TreeSet<>(call.read(ClusterState::regions));

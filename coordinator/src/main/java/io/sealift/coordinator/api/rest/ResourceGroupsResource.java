@@ -15,7 +15,10 @@ import io.sealift.protocol.api.AccountApi.ResourceGroupsJson;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The REST endpoints under {@code /v1/resource-groups}, which list, create and delete an account's resource groups. */
+/**
+ * The REST endpoints under {@code /v1/resource-groups}, which list, create and delete an account's
+ * resource groups.
+ */
 public record ResourceGroupsResource(IdSource ids) {
 
   public void addTo(Routes routes) {

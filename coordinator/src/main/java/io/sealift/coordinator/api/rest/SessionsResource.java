@@ -3,7 +3,7 @@ package io.sealift.coordinator.api.rest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.account.TokenAuthenticator;
 import io.sealift.coordinator.http.Response;
@@ -72,7 +72,7 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
   }
 
   static SessionJson json(RestCall call, Optional<String> pageSecret) {
-    Identity identity = call.identity();
+    CallerIdentity identity = call.identity();
     return new SessionJson(
         identity.account(),
         OpenEnum.of(identity.role()),

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.ImageRules;
+import io.sealift.coordinator.rules.ImageChangeValidator;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.RefusedException;
@@ -34,7 +34,7 @@ public final class SharesResource {
   private CompletionStage<Response> shareImage(RestCall call) {
     ImageId id = call.id("imageId", ImageId::new);
     ImageShares body = call.body(ImageShares.class);
-    NameCommand.ChangeShares change =
+    ImageVersionCommand.ChangeShares change =
         checked(id.value(), body.addAccounts(), body.removeAccounts());
     Image image =
         call.read(state -> new AccountResources(state, call.account()).image(id.value()))
@@ -46,7 +46,8 @@ public final class SharesResource {
   }
 
   /**
-   * Changes the accounts with which a name or a version is shared. A share includes images that are created later. Removing an account also ends its shares of the individual versions and images.
+   * Changes the accounts with which a name or a version is shared. A share includes images that are
+   * created later. Removing an account also ends its shares of the individual versions and images.
    */
   private CompletionStage<Response> changeShares(RestCall call) {
     ShareChange body = call.body(ShareChange.class);
@@ -61,11 +62,13 @@ public final class SharesResource {
     ShareDrop body = call.body(ShareDrop.class);
     audit(call, body.image());
     return call.send(
-        new NameCommand.DropShare(body.image()), image -> Response.ok(new SharesChanged(image)));
+        new ImageVersionCommand.DropShare(body.image()),
+        image -> Response.ok(new SharesChanged(image)));
   }
 
   private void audit(RestCall call, String text) {
-    // Resolve an image name to its versions for the audit record. An image id needs no lookup, because ids are recorded automatically.
+    // Resolve an image name to its versions for the audit record. An image id needs no lookup,
+    // because ids are recorded automatically.
     NamesResource.audit(
         call,
         text,
@@ -82,10 +85,10 @@ public final class SharesResource {
                         }));
   }
 
-  private static NameCommand.ChangeShares checked(
+  private static ImageVersionCommand.ChangeShares checked(
       String image, Optional<List<String>> add, Optional<List<String>> remove) {
-    NameCommand.ChangeShares change =
-        new NameCommand.ChangeShares(
+    ImageVersionCommand.ChangeShares change =
+        new ImageVersionCommand.ChangeShares(
             image, accounts("addAccounts", add), accounts("removeAccounts", remove));
     if (change.add().isEmpty() && change.remove().isEmpty()) {
       throw RefusedException.invalid("addAccounts", "name an account here or in removeAccounts");
@@ -95,11 +98,11 @@ public final class SharesResource {
 
   private static List<String> accounts(String field, Optional<List<String>> named) {
     List<String> accounts = named.orElse(List.of());
-    if (accounts.size() > ImageRules.ACCOUNTS_PER_CALL) {
+    if (accounts.size() > ImageChangeValidator.ACCOUNTS_PER_CALL) {
       throw RefusedException.invalid(
           field,
           "at most %d accounts at once, not %d"
-              .formatted(ImageRules.ACCOUNTS_PER_CALL, accounts.size()));
+              .formatted(ImageChangeValidator.ACCOUNTS_PER_CALL, accounts.size()));
     }
     return accounts;
   }

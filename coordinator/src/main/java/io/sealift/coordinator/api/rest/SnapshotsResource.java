@@ -8,7 +8,7 @@ import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.SnapshotQuery;
-import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageApi.SnapshotRetention;
@@ -51,7 +51,9 @@ public record SnapshotsResource(CatalogReader catalog) {
     return call.send(new DeleteSnapshot(id.value()), subject -> Response.empty());
   }
 
-  /** Stores a snapshot's retention period. The period is only informational, and causes no deletion. */
+  /**
+   * Stores a snapshot's retention period. The period is only informational, and causes no deletion.
+   */
   private CompletionStage<Response> retainSnapshot(RestCall call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
     return call.send(
@@ -59,7 +61,7 @@ public record SnapshotsResource(CatalogReader catalog) {
             id.value(),
             Optional.empty(),
             Optional.empty(),
-            FieldRules.retention(
+            RequestFieldValidator.retention(
                     "retentionDays", call.body(SnapshotRetention.class).retentionDays())
                 .or(() -> Optional.of(0))),
         subject -> Response.empty());

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -60,7 +60,10 @@ public record TransferTicketIssuer(
 
   record Download(SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest) {}
 
-  /** The disks for which to issue download tickets. They are stored in region {@code from}, and the reader is in region {@code to}. */
+  /**
+   * The disks for which to issue download tickets. They are stored in region {@code from}, and the
+   * reader is in region {@code to}.
+   */
   record Downloads(
       RegionId from,
       RegionId to,
@@ -69,7 +72,8 @@ public record TransferTicketIssuer(
       Optional<String> notice) {}
 
   /**
-   * Returns the rights on which a ticket depends: the caller's access key, the image, and the image's encryption key if a user chose it. Withdrawing any of them invalidates the ticket.
+   * Returns the rights on which a ticket depends: the caller's access key, the image, and the
+   * image's encryption key if a user chose it. Withdrawing any of them invalidates the ticket.
    */
   static Set<AccessRight> rights(RestCall call, ImageId image, KeyReference key) {
     Set<AccessRight> rights = new HashSet<>(Set.of(call.accessKey(), AccessRight.image(image)));
@@ -80,7 +84,7 @@ public record TransferTicketIssuer(
   }
 
   UploadJson upload(
-      Identity caller,
+      CallerIdentity caller,
       CopyJobId jobId,
       RegionId region,
       List<Upload> disks,
@@ -115,7 +119,7 @@ public record TransferTicketIssuer(
         agent.controlEndpoint(), agent.certificateSha256(), offered, agent.others());
   }
 
-  DownloadJson download(Identity caller, Downloads wanted, Instant now) {
+  DownloadJson download(CallerIdentity caller, Downloads wanted, Instant now) {
     RegionId region = wanted.from();
     AgentRegistered agent = agentOf(region, now);
     AccountId account = caller.account();

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The REST endpoints under {@code /v1/webhooks}. Responses and errors never contain a webhook's full URL, because it is a secret. */
+/**
+ * The REST endpoints under {@code /v1/webhooks}. Responses and errors never contain a webhook's
+ * full URL, because it is a secret.
+ */
 public record WebhooksResource(WebhookClient client) {
   private static final int MOST = 10;
 

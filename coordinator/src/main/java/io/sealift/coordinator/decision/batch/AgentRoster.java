@@ -2,12 +2,12 @@ package io.sealift.coordinator.decision.batch;
 
 import io.sealift.coordinator.state.index.TimestampedId;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
-import io.sealift.protocol.message.LinkProbe;
+import io.sealift.protocol.message.LinkProbeResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class AgentRoster {
   private static final Duration SILENCE = AgentMessage.SILENCE;
 
-  /** The grace period after an agent's registration has expired, during which the agent may still be running on a busy machine or behind a bad link. */
+  /**
+   * The grace period after an agent's registration has expired, during which the agent may still be
+   * running on a busy machine or behind a bad link.
+   */
   private static final Duration STALL = Duration.ofSeconds(30);
 
   /** The upper limit of a region's slots: the maximum number of agents, each with 16 slots. */
@@ -52,7 +55,10 @@ public final class AgentRoster {
     /** The last time when no slot was free. */
     Instant full = Instant.EPOCH;
 
-    /** The time at which each agent's registration expired without being renewed. An entry is kept for {@link #STALL}. */
+    /**
+     * The time at which each agent's registration expired without being renewed. An entry is kept
+     * for {@link #STALL}.
+     */
     final Map<AgentId, Instant> stalled = new HashMap<>();
 
     void add(Registration heard) {
@@ -117,7 +123,10 @@ public final class AgentRoster {
                 : new ContactPeriod(before.since(), time));
   }
 
-  /** Returns the region's agents, after removing those with a registration that has expired by {@code time}. */
+  /**
+   * Returns the region's agents, after removing those with a registration that has expired by
+   * {@code time}.
+   */
   private RegionAgents at(RegionId id, Instant time) {
     RegionAgents region = regions.computeIfAbsent(id, key -> new RegionAgents());
     while (!region.byTime.isEmpty() && region.byTime.first().at().isBefore(time)) {
@@ -130,7 +139,9 @@ public final class AgentRoster {
   }
 
   /**
-   * Returns the start of the current period of uninterrupted contact with the region's agents, or empty if there is no contact now. Contact is also interrupted while idle agents rest. Task timeouts count only within this period.
+   * Returns the start of the current period of uninterrupted contact with the region's agents, or
+   * empty if there is no contact now. Contact is also interrupted while idle agents rest. Task
+   * timeouts count only within this period.
    */
   public Optional<Instant> heardSince(RegionId region, Instant time) {
     return Optional.ofNullable(contacts.get(region))
@@ -143,7 +154,7 @@ public final class AgentRoster {
         report.region(),
         report.links().stream()
             .filter(link -> link.problem().isPresent())
-            .map(LinkProbe::source)
+            .map(LinkProbeResult::source)
             .collect(Collectors.toSet()));
   }
 
@@ -152,12 +163,12 @@ public final class AgentRoster {
     return closed.getOrDefault(target, Set.of()).contains(source);
   }
 
-  public void left(AgentName agent) {
+  public void left(QualifiedAgentId agent) {
     Optional.ofNullable(regions.get(agent.region()))
         .ifPresent(region -> region.leave(agent.agentId()));
   }
 
-  public boolean has(AgentName agent, Instant time) {
+  public boolean has(QualifiedAgentId agent, Instant time) {
     return at(agent.region(), time).agents.containsKey(agent.agentId());
   }
 

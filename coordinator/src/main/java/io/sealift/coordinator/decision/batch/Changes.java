@@ -148,7 +148,10 @@ public final class Changes {
     cause = trace;
   }
 
-  /** Returns the tracing context of the command or report being decided. New jobs and operations inherit this context. */
+  /**
+   * Returns the tracing context of the command or report being decided. New jobs and operations
+   * inherit this context.
+   */
   public Optional<TraceParent> cause() {
     return cause;
   }
@@ -187,7 +190,8 @@ public final class Changes {
 
   /** Moves a finished job or operation from the journal to the archive. */
   public void archive(ArchivedWork work) {
-    // Remove in reverse order, targets before their job, because the indexes look up the job when a target is removed.
+    // Remove in reverse order, targets before their job, because the indexes look up the job when a
+    // target is removed.
     List<Entity> entities = work.entities();
     for (int i = entities.size() - 1; i >= 0; i--) {
       remove(entities.get(i).key());
@@ -225,20 +229,25 @@ public final class Changes {
   }
 
   /**
-   * Announces to agents that each {@link AccessRight} of the entity is valid. Agents may still remember a revocation that the journal has lost.
+   * Announces to agents that each {@link AccessRight} of the entity is valid. Agents may still
+   * remember a revocation that the journal has lost.
    */
   public void renewRights(Entity entity) {
     renewed.addAll(entity.rights());
   }
 
-  /** Counts, for metrics, an agent's report that was ignored, for example because it is late or a duplicate. */
+  /**
+   * Counts, for metrics, an agent's report that was ignored, for example because it is late or a
+   * duplicate.
+   */
   public void countFenced() {
     fenced++;
   }
 
   /**
-   * Returns the records to append to the journal, in order; an empty value is a tombstone. Each {@link CommandOutcome} comes at the end, so a
-   * reader that has seen the outcome of a command has also seen all its changes.
+   * Returns the records to append to the journal, in order; an empty value is a tombstone. Each
+   * {@link CommandOutcome} comes at the end, so a reader that has seen the outcome of a command has
+   * also seen all its changes.
    */
   public Map<String, Optional<Entity>> records() {
     Map<String, Optional<Entity>> last = new LinkedHashMap<>();
@@ -257,7 +266,10 @@ public final class Changes {
     return log.subList(since.log(), log.size()).stream().flatMap(change -> change.after().stream());
   }
 
-  /** Returns the previous value of each entity that has lost an {@link AccessRight} since the savepoint, such as a removed share or a disabled key. */
+  /**
+   * Returns the previous value of each entity that has lost an {@link AccessRight} since the
+   * savepoint, such as a removed share or a disabled key.
+   */
   public List<Entity> withLostRights(Savepoint since) {
     return log.subList(since.log(), log.size()).stream()
         .filter(change -> change.withdrawn().findAny().isPresent())

@@ -62,14 +62,18 @@ public record EnginePolicy(
   public static final Duration REQUEST_RETENTION = Duration.ofDays(7);
 
   /**
-   * The maximum number of jobs and operations archived at once, so that a backlog after downtime does not delay other decisions.
+   * The maximum number of jobs and operations archived at once, so that a backlog after downtime
+   * does not delay other decisions.
    */
   public static final int ARCHIVED_AT_ONCE = 100;
 
   /** The maximum number of expired command results and request tokens that one decision removes. */
   public static final int EXPIRED_AT_ONCE = 1_000;
 
-  /** The maximum number of stacks (groups of image copies in Alibaba Cloud's ROS API) that the engine times out, rolls back or removes at once. */
+  /**
+   * The maximum number of stacks (groups of image copies in Alibaba Cloud's ROS API) that the
+   * engine times out, rolls back or removes at once.
+   */
   public static final int STACKS_AT_ONCE = 100;
 
   /** How long Alibaba Cloud's ROS API still lists a deleted stack (a group of image copies). */

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  */
 public final class EngineTime {
   /**
-   * The most that this clock advances between two readings. The engine reads the clock several times a second. A longer gap means that the process was
-   * paused.
+   * The most that this clock advances between two readings. The engine reads the clock several
+   * times a second. A longer gap means that the process was paused.
    */
   static final Duration LONGEST_STEP = Duration.ofSeconds(1);
 

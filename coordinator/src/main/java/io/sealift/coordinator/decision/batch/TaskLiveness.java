@@ -19,8 +19,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the last heartbeat (in {@link EngineTime}) and the progress of each published task. Tasks are sorted by time, so that finding overdue tasks needs no full scan. Not journaled: a
- * new owner of the engine starts without this data. Confined to the engine's thread.
+ * Tracks the last heartbeat (in {@link EngineTime}) and the progress of each published task. Tasks
+ * are sorted by time, so that finding overdue tasks needs no full scan. Not journaled: a new owner
+ * of the engine starts without this data. Confined to the engine's thread.
  */
 public final class TaskLiveness {
   public static final int UPLOADS_AT_ONCE = 1_000;
@@ -60,15 +61,19 @@ public final class TaskLiveness {
     followedUntil = time;
   }
 
-  /** Makes the next {@link #trackPublished} scan all published tasks again. Needed after a rollback of the cluster state. */
+  /**
+   * Makes the next {@link #trackPublished} scan all published tasks again. Needed after a rollback
+   * of the cluster state.
+   */
   public void resetTracking() {
     followedUntil = Instant.MIN;
   }
 
   /**
-   * Returns since when this engine could have received a region's task reports: the later of {@code agentsHeard} and the time when the engine began to track tasks.
- *
- * @param agentsHeard the start of uninterrupted contact with the region's agents
+   * Returns since when this engine could have received a region's task reports: the later of {@code
+   * agentsHeard} and the time when the engine began to track tasks.
+   *
+   * @param agentsHeard the start of uninterrupted contact with the region's agents
    */
   public Instant listeningSince(Instant agentsHeard) {
     return agentsHeard.isBefore(began) ? began : agentsHeard;
@@ -80,7 +85,8 @@ public final class TaskLiveness {
 
   public void heard(CopyTask task, int dispatch, Instant time) {
     RegionTasks region = of(task.region());
-    // Ignore tasks that wait for a retry: their phaseSince is the future retry time, not a publication time.
+    // Ignore tasks that wait for a retry: their phaseSince is the future retry time, not a
+    // publication time.
     if (task.phase() == CopyTask.Phase.DISPATCHED
         && task.dispatch() == dispatch
         && task.phaseSince().isAfter(region.newestStarted)) {
@@ -164,7 +170,10 @@ public final class TaskLiveness {
     return TimestampedId.before(tasks, time).toList();
   }
 
-  /** Returns the task with the id in {@code last}, unless it has ended, waits for a retry, or was published again after the time in {@code last}. */
+  /**
+   * Returns the task with the id in {@code last}, unless it has ended, waits for a retry, or was
+   * published again after the time in {@code last}.
+   */
   private static Optional<CopyTask> published(ClusterState state, TimestampedId<TaskId> last) {
     return state
         .task(last.id())
@@ -177,14 +186,16 @@ public final class TaskLiveness {
   }
 
   /**
-   * Returns when an agent last received uploaded data for this import. The first call for an import starts tracking it, and returns {@code time}.
+   * Returns when an agent last received uploaded data for this import. The first call for an import
+   * starts tracking it, and returns {@code time}.
    */
   public Instant lastUpload(TargetId id, Instant time) {
     return uploads.computeIfAbsent(id, unheard -> time);
   }
 
   /**
-   * Returns the next imports to check for an upload timeout. Successive calls go round-robin through {@code uploading}, a limited number at a time.
+   * Returns the next imports to check for an upload timeout. Successive calls go round-robin
+   * through {@code uploading}, a limited number at a time.
    */
   public List<TargetId> nextUploads(NavigableSet<TargetId> uploading) {
     NavigableSet<TargetId> rest =

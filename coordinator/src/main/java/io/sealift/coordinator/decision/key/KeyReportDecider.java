@@ -22,14 +22,16 @@ import java.util.Optional;
  */
 public record KeyReportDecider(DecisionContext context) implements Decider {
   /**
-   * The maximum number of keys that belong to a region instead of an account. A region needs only a few, but an agent could report
-   * keys that do not exist.
+   * The maximum number of keys that belong to a region instead of an account. A region needs only a
+   * few, but an agent could report keys that do not exist.
    */
   private static final int MOST_OWN_KEYS = 100;
 
   public void keyChanged(KeyChanged report, Optional<Operation> asked) {
     KeyDescription key = report.key();
-    // Ignore a report for an operation that has already ended: it would restore an older state of the key. A report without an operation is valid, because the key service also changes keys by itself.
+    // Ignore a report for an operation that has already ended: it would restore an older state of
+    // the key. A report without an operation is valid, because the key service also changes keys by
+    // itself.
     boolean late = state().operation(report.head().jobId()).isPresent() && asked.isEmpty();
     if (late || !key.region().equals(report.head().region())) {
       changes().countFenced();
@@ -44,7 +46,8 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
       changes().countFenced();
       return;
     }
-    // Merge the report into the known key, because the key service may have reported a new version before this report arrived.
+    // Merge the report into the known key, because the key service may have reported a new version
+    // before this report arrived.
     changes().put(known.map(before -> before.described(key)).orElseGet(() -> new RegionKey(key)));
     String ended = key.state() == KeyState.ENABLED ? "" : "; " + withdraw(key);
     asked.ifPresent(
@@ -84,11 +87,13 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Merges the key ring's description of a key ({@code key}) into the journal's record ({@code known}). The merge takes newer versions and changes, but never makes an unusable key usable.
+   * Merges the key ring's description of a key ({@code key}) into the journal's record ({@code
+   * known}). The merge takes newer versions and changes, but never makes an unusable key usable.
    */
   static RegionKey joined(ClusterState state, RegionKey known, KeyDescription key) {
     KeyDescription before = known.description();
-    // Ignore the key ring's state while an operation is changing the key. Only that operation's report counts, because it may enable the key again.
+    // Ignore the key ring's state while an operation is changing the key. Only that operation's
+    // report counts, because it may enable the key again.
     boolean isNewer = key.revision() > before.revision() && !state.work().isChanging(key.keyId());
     if (known.isDestroyed()) {
       return isNewer
@@ -129,7 +134,10 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
     return one.region().equals(other.region()) && one.owner().equals(other.owner());
   }
 
-  /** Immediately fails the running copies that need this unusable key, and returns a summary of the consequences for the user. */
+  /**
+   * Immediately fails the running copies that need this unusable key, and returns a summary of the
+   * consequences for the user.
+   */
   private String withdraw(KeyDescription key) {
     KeyReference reference = KeyReference.of(key.keyId());
     int ended = rights().failUnauthorized(lifecycle(), reference);

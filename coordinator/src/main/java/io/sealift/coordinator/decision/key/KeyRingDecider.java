@@ -5,18 +5,18 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.KeyRingRecord.Problem;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AgentId;
-import io.sealift.model.AgentName;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.message.KeyRingFindings;
-import io.sealift.protocol.message.KeyRingFindings.MissingKey;
+import io.sealift.protocol.message.KeyRingDifferences;
+import io.sealift.protocol.message.KeyRingDifferences.MissingKey;
 import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     RegionId region = report.region();
     KeyRingRecord known = KeyRingRecord.of(state(), region);
     if (report.stopping()) {
-      roster().left(new AgentName(region, report.agentId()));
+      roster().left(new QualifiedAgentId(region, report.agentId()));
     }
     if (known.givenUpAt().isPresent() && !known.givenUpAt().equals(report.givenUpAt())) {
       return;
@@ -40,11 +40,11 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     if (report.hasSnapshots()
         && state().find(KeyRingRecord.class, known.key()).isEmpty()
         && state().snapshots().isEmpty(region)) {
-      changes().putIfChanged(new UnknownStore(region));
+      changes().putIfChanged(new PreexistingSnapshotsMarker(region));
     }
     Optional<KeyRingId> ringId =
-        known.ringId().or(() -> report.ring().map(KeyRingFindings::ringId));
-    Optional<KeyRingFindings> found =
+        known.ringId().or(() -> report.ring().map(KeyRingDifferences::ringId));
+    Optional<KeyRingDifferences> found =
         report.ring().filter(ring -> ringId.equals(Optional.of(ring.ringId())));
     Optional<Problem> problem = known.problem();
     if (isBelieved(report, known, found)) {
@@ -64,10 +64,11 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
 
   /**
    * Whether this report may change the recorded problem of the key ring. Agents of a region may see
-   * different rings. So only the agent that reported a problem can clear it, as long as that agent runs. A report from an agent that cannot start counts only if the region has no running agent.
+   * different rings. So only the agent that reported a problem can clear it, as long as that agent
+   * runs. A report from an agent that cannot start counts only if the region has no running agent.
    */
   private boolean isBelieved(
-      KeyRingChecked report, KeyRingRecord known, Optional<KeyRingFindings> found) {
+      KeyRingChecked report, KeyRingRecord known, Optional<KeyRingDifferences> found) {
     RegionId region = report.region();
     if (found.isEmpty() && !isAlive(region, report.agentId())) {
       return !hasAgent(region);
@@ -80,10 +81,11 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
   }
 
   private boolean isAlive(RegionId region, AgentId agent) {
-    return roster().has(new AgentName(region, agent), engineTime());
+    return roster().has(new QualifiedAgentId(region, agent), engineTime());
   }
 
-  private static Optional<Problem> problem(KeyRingChecked report, Optional<KeyRingFindings> found) {
+  private static Optional<Problem> problem(
+      KeyRingChecked report, Optional<KeyRingDifferences> found) {
     if (found.isEmpty()) {
       return Optional.of(
           new Problem(
@@ -115,7 +117,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     }
   }
 
-  private void learn(RegionId region, KeyRingFindings ring) {
+  private void learn(RegionId region, KeyRingDifferences ring) {
     ClusterState state = state();
     ring.destroyed().stream()
         .flatMap(id -> state.key(id).stream())
@@ -126,7 +128,8 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
                     && !key.isDestroyed())
         .toList()
         .forEach(new KeyReportDecider(context)::destroyed);
-    // Skip accounts' keys while the region awaits its comparison after a restore: the comparison updates them and reports the changes.
+    // Skip accounts' keys while the region awaits its comparison after a restore: the comparison
+    // updates them and reports the changes.
     ring.newer().stream()
         .filter(
             key ->

@@ -3,15 +3,15 @@ package io.sealift.coordinator.decision.key;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingDifferences;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.ManifestProblem;
 import java.time.Instant;
@@ -22,7 +22,10 @@ import java.util.Optional;
  * version that it lacks.
  */
 public record MissingKeyTracker(Changes changes, RegionId region) {
-  /** Records the missing key of a snapshot that a rebuild could not read. Returns whether a newer copy of the key ring may contain that key. */
+  /**
+   * Records the missing key of a snapshot that a rebuild could not read. Returns whether a newer
+   * copy of the key ring may contain that key.
+   */
   public boolean skipped(ManifestProblem problem) {
     if (problem.keyId().isEmpty()) {
       return false;
@@ -46,16 +49,20 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
     return lacks;
   }
 
-  /** Whether an administrator accepted the loss of the key ring before any rebuild had found out which keys the store's snapshots need. */
+  /**
+   * Whether an administrator accepted the loss of the key ring before any rebuild had found out
+   * which keys the store's snapshots need.
+   */
   private boolean wasGivenUpUnread() {
     ClusterState state = changes.state();
-    return UnknownStore.isIn(state, region)
+    return PreexistingSnapshotsMarker.isIn(state, region)
         && KeyRingRecord.of(state, region).givenUpAt().isPresent()
         && !Restore.awaitsComparison(state, region);
   }
 
   /**
-   * Removes a key from the list of missing keys, after a rebuild has added the needed version to the journal.
+   * Removes a key from the list of missing keys, after a rebuild has added the needed version to
+   * the journal.
    */
   void added(RegionKey key) {
     keys()
@@ -65,26 +72,30 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
   }
 
   /**
-   * Requests a rebuild if an agent's check shows that missing keys are back in the key ring. The caller must first record the reported key versions in the journal.
+   * Requests a rebuild if an agent's check shows that missing keys are back in the key ring. The
+   * caller must first record the reported key versions in the journal.
    */
-  void checked(KeyRingFindings ring) {
+  void checked(KeyRingDifferences ring) {
     ClusterState state = changes.state();
     for (MissingStoreKeys.NeededKey needed : keys().needed()) {
       KeyId id = needed.keyId();
       Optional<RegionKey> known = state.key(id);
-      UnreadSnapshots unread = UnreadSnapshots.of(state, region);
+      UnreadableSnapshotsMarker unread = UnreadableSnapshotsMarker.of(state, region);
       if (ring.destroyed().contains(id)) {
         put(keys().withGone(id));
       } else if (known.filter(key -> !mayGet(key, needed.version())).isPresent()) {
         put(keys().without(id));
         changes.putIfChanged(unread.with(id));
       } else if (known.isEmpty() && ring.newer().stream().anyMatch(key -> key.keyId().equals(id))) {
-        changes.putIfChanged(new UnreadSnapshots(region, unread.keys(), true));
+        changes.putIfChanged(new UnreadableSnapshotsMarker(region, unread.keys(), true));
       }
     }
   }
 
-  /** Marks all missing keys and key versions as permanently lost. The numbers of these versions are never used again. */
+  /**
+   * Marks all missing keys and key versions as permanently lost. The numbers of these versions are
+   * never used again.
+   */
   public void giveUp(Instant now) {
     for (MissingStoreKeys.NeededKey needed : keys().needed()) {
       Optional<RegionKey> known = changes.state().key(needed.keyId());
@@ -95,12 +106,18 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
     }
   }
 
-  /** Records a key as permanently lost, so that snapshots encrypted with it no longer make the key ring count as outdated. */
+  /**
+   * Records a key as permanently lost, so that snapshots encrypted with it no longer make the key
+   * ring count as outdated.
+   */
   public void gone(KeyId id) {
     put(keys().withGone(id));
   }
 
-  /** Whether a newer copy of the key ring could contain this version of the key, which the journal does not know yet. False for the region's own keys, which have only one version. */
+  /**
+   * Whether a newer copy of the key ring could contain this version of the key, which the journal
+   * does not know yet. False for the region's own keys, which have only one version.
+   */
   private boolean mayGet(RegionKey key, int version) {
     return key.description().region().equals(region)
         && !key.isOfRegion()

@@ -4,7 +4,7 @@ import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.decision.batch.JobEvents;
+import io.sealift.coordinator.decision.batch.JobEventFactory;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
@@ -62,8 +62,8 @@ public interface Decider {
     return new CopyJobId(CopyJobId.PREFIX + ids().next());
   }
 
-  default JobEvents events() {
-    return new JobEvents(ids(), now());
+  default JobEventFactory events() {
+    return new JobEventFactory(ids(), now());
   }
 
   default TargetLifecycle lifecycle() {
@@ -74,15 +74,15 @@ public interface Decider {
     return new JobFactory(context());
   }
 
-  default TargetRights rights() {
-    return new TargetRights(state(), policy().catalog());
+  default TargetPermissionChecker rights() {
+    return new TargetPermissionChecker(state(), policy().catalog());
   }
 
-  default SnapshotHealth health() {
-    return new SnapshotHealth(context());
+  default SnapshotHealthUpdater health() {
+    return new SnapshotHealthUpdater(context());
   }
 
-  default VersionLedger ledger() {
-    return new VersionLedger(context());
+  default VersionLifecycle ledger() {
+    return new VersionLifecycle(context());
   }
 }

@@ -3,7 +3,7 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.cluster.ImageVersions;
@@ -23,8 +23,8 @@ public record HoldDecider(DecisionContext context) implements Decider {
   /**
    * Adds a hold, and returns its id. Idempotent.
    *
-   * @throws RefusedException if the account has no such image, or {@link HoldRules#requireAllowed}
-   *     refuses the hold
+   * @throws RefusedException if the account has no such image, or {@link
+   *     HoldValidator#requireAllowed} refuses the hold
    */
   public String add(AccountId account, CatalogCommand.AddHold request) {
     Image image = own(account, request.imageId());
@@ -35,7 +35,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
         return hold.holdId();
       }
     }
-    HoldRules.requireAllowed(state(), image, request);
+    HoldValidator.requireAllowed(state(), image, request);
     Hold hold =
         new Hold(
             "h-" + ids().next(),

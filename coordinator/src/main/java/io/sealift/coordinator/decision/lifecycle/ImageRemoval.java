@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.DeletionRules;
+import io.sealift.coordinator.rules.DeletionValidator;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -11,19 +11,23 @@ import io.sealift.model.SnapshotId;
 import java.util.List;
 import java.util.Optional;
 
-/** Removes images from the journal. The caller has checked the {@link DeletionRules}. */
+/** Removes images from the journal. The caller has checked the {@link DeletionValidator}. */
 public record ImageRemoval(DecisionContext context) implements Decider {
   public void delete(Image image, CatalogCommand.SnapshotRetention snapshots) {
     List<SnapshotId> unused =
         snapshots == CatalogCommand.SnapshotRetention.DELETE
-            ? DeletionRules.snapshotsOnlyOf(state(), image)
+            ? DeletionValidator.snapshotsOnlyOf(state(), image)
             : List.of();
-    // Remove the image before its snapshots, because the event about the deleted version needs the digests of the snapshots.
+    // Remove the image before its snapshots, because the event about the deleted version needs the
+    // digests of the snapshots.
     forget(image.imageId());
     unused.forEach(id -> lifecycle().discard(image.region(), id));
   }
 
-  /** Removes an image from the journal, with its {@link ImageProfile}, shares and holds. Its snapshots stay. */
+  /**
+   * Removes an image from the journal, with its {@link ImageProfile}, shares and holds. Its
+   * snapshots stay.
+   */
   void forget(ImageId imageId) {
     Optional<Image> image = state().image(imageId);
     Hold.on(state(), imageId).forEach(new HoldDecider(context)::end);

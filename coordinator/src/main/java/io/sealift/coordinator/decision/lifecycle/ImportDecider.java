@@ -3,13 +3,13 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyPlan;
-import io.sealift.coordinator.rules.CopyRules;
-import io.sealift.coordinator.rules.ImportComparison;
+import io.sealift.coordinator.rules.CopyRequestValidator;
 import io.sealift.coordinator.rules.ImportPlan;
-import io.sealift.coordinator.rules.ImportRules;
+import io.sealift.coordinator.rules.ImportRequestValidator;
 import io.sealift.coordinator.rules.ImportVerdict;
+import io.sealift.coordinator.rules.ImportVersionMatcher;
+import io.sealift.coordinator.rules.PublisherSignatureValidator;
 import io.sealift.coordinator.rules.SeedKeyPermissions;
-import io.sealift.coordinator.rules.SignatureRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
@@ -33,8 +33,8 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyRequestBuilder;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.CopyTargetRequestBuilder;
-import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.publisher.PublisherStatement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,8 @@ public final class ImportDecider implements Decider {
    */
   public ImportAnswer decide() {
     Optional<CopyJobId> earlier = jobs().findByToken(account, request.requestToken(), request);
-    ImportComparison comparison = new ImportComparison(state(), account, request, this::isInScope);
+    ImportVersionMatcher comparison =
+        new ImportVersionMatcher(state(), account, request, this::isInScope);
     Optional<SeedKeyPermissions> seedKey = seedKey();
     if (earlier.isPresent()) {
       seedKey.ifPresent(key -> key.requireSeed(earlier.get()));
@@ -106,11 +107,11 @@ public final class ImportDecider implements Decider {
     return answer.withNotices(Stream.concat(answer.notices().stream(), unsigned.stream()).toList());
   }
 
-  private PublisherSignature checked(Optional<ImageStatement> statement, String given) {
+  private PublisherSignature checked(Optional<PublisherStatement> statement, String given) {
     if (request.disks().isEmpty()) {
       throw RefusedException.invalid("signature", "is only for a request with disks");
     }
-    return new SignatureRules(new ImageVersions(state(), nameId()))
+    return new PublisherSignatureValidator(new ImageVersions(state(), nameId()))
         .check(statement.orElseThrow(), given);
   }
 
@@ -118,7 +119,7 @@ public final class ImportDecider implements Decider {
     return new ImageNameId(account, request.name());
   }
 
-  private ImportAnswer start(ImportComparison comparison, ImportVerdict verdict) {
+  private ImportAnswer start(ImportVersionMatcher comparison, ImportVerdict verdict) {
     return switch (verdict.outcome()) {
       case DISKS_NEEDED -> comparison.answer(verdict);
       case UP_TO_DATE ->
@@ -129,11 +130,12 @@ public final class ImportDecider implements Decider {
     };
   }
 
-  private ImportAnswer upload(ImportComparison comparison, ImportVerdict verdict) {
+  private ImportAnswer upload(ImportVersionMatcher comparison, ImportVerdict verdict) {
     requireRoom();
     verdict.rivals().forEach(this::requireAbandoned);
     ImportPlan plan =
-        new ImportRules(state(), account).plan(policy().catalog(), request, verdict.seed());
+        new ImportRequestValidator(state(), account)
+            .plan(policy().catalog(), request, verdict.seed());
     VersionId version = plan.version().orElseThrow();
     int highest = new ImageVersions(state(), version.nameId()).highestNumber();
     Optional<String> skip =
@@ -147,7 +149,9 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Refuses this import while {@code rival}, a concurrent import of the same file, still makes progress. So two CI jobs that import one file create only one version, even with different labels or regions.
+   * Refuses this import while {@code rival}, a concurrent import of the same file, still makes
+   * progress. So two CI jobs that import one file create only one version, even with different
+   * labels or regions.
    */
   private void requireAbandoned(Image rival) {
     TargetId id = new TargetId(rival.jobId(), rival.region());
@@ -155,7 +159,8 @@ public final class ImportDecider implements Decider {
     Duration idle =
         current instanceof TargetState.Creating
             ? Duration.between(liveness().lastUpload(id, engineTime()), engineTime())
-            // The wall clock is safe here: at worst, a clock jump makes the concurrent import count as abandoned too early.
+            // The wall clock is safe here: at worst, a clock jump makes the concurrent import count
+            // as abandoned too early.
             : Duration.between(current.since(), now()).abs();
     if (idle.compareTo(ABANDONED) < 0) {
       throw new RefusedException(
@@ -165,9 +170,9 @@ public final class ImportDecider implements Decider {
 
   /**
    * Copies the version from another region instead of uploading it, or joins a running copy. {@link
-   * CopyRules} refuses the request if that copy uses another encryption key.
+   * CopyRequestValidator} refuses the request if that copy uses another encryption key.
    */
-  private ImportAnswer copy(ImportComparison comparison, ImportVerdict verdict) {
+  private ImportAnswer copy(ImportVersionMatcher comparison, ImportVerdict verdict) {
     Image source = verdict.image().orElseThrow();
     if (hasScope() && request.disks().isEmpty()) {
       // A scoped access key may not start or follow copies, but it may upload the version.
@@ -176,7 +181,7 @@ public final class ImportDecider implements Decider {
     CopyPlan plan;
     try {
       plan =
-          new CopyRules(state(), policy().catalog(), policy().maxTargets(), account)
+          new CopyRequestValidator(state(), policy().catalog(), policy().maxTargets(), account)
               .check(copyOf(source), Set.of());
     } catch (RefusedException e) {
       if (e.refusal().reason() != RefusalReason.COPY_RUNNING || hasScope()) {
@@ -215,12 +220,13 @@ public final class ImportDecider implements Decider {
    * Answers a repeated request with the job that its token has created. If that job is an upload,
    * the request continues it.
    */
-  private ImportAnswer repeated(ImportComparison comparison, CopyJobId job) {
+  private ImportAnswer repeated(ImportVersionMatcher comparison, CopyJobId job) {
     boolean isCopy = state().job(job).filter(known -> known.kind() == JobKind.COPY).isPresent();
     return answer(comparison, ImportVerdict.of(isCopy ? Outcome.COPIES : Outcome.CONTINUES), job);
   }
 
-  private ImportAnswer answer(ImportComparison comparison, ImportVerdict verdict, CopyJobId job) {
+  private ImportAnswer answer(
+      ImportVersionMatcher comparison, ImportVerdict verdict, CopyJobId job) {
     Optional<TargetCopy> target = state().target(new TargetId(job, region()));
     Optional<VersionId> version =
         target

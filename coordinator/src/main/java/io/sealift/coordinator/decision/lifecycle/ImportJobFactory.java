@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.CopyRules;
-import io.sealift.coordinator.rules.DeletionRules;
+import io.sealift.coordinator.rules.CopyRequestValidator;
+import io.sealift.coordinator.rules.DeletionValidator;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.rules.SeedImport;
@@ -75,7 +75,8 @@ record ImportJobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * After an import has completed, deletes the region's lost images of the same version, unless they are still in use.
+   * After an import has completed, deletes the region's lost images of the same version, unless
+   * they are still in use.
    */
   void finished(Image made) {
     new ImageVersions(state(), made.version().nameId())
@@ -88,7 +89,7 @@ record ImportJobFactory(DecisionContext context) implements Decider {
 
   private boolean isUnused(Image image) {
     try {
-      DeletionRules.requireUnused(state(), image);
+      DeletionValidator.requireUnused(state(), image);
       return true;
     } catch (RefusedException e) {
       return false;
@@ -106,7 +107,7 @@ record ImportJobFactory(DecisionContext context) implements Decider {
         Optional.empty(),
         List.of(),
         List.of(plan.region()),
-        CopyRules.DEFAULT_PRIORITY,
+        CopyRequestValidator.DEFAULT_PRIORITY,
         Optional.empty(),
         now(),
         Optional.empty(),

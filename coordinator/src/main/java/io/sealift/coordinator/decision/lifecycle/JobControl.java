@@ -3,10 +3,10 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.rules.HubRouting;
-import io.sealift.coordinator.rules.QuotaRules;
-import io.sealift.coordinator.rules.ReplicationRetryRules;
+import io.sealift.coordinator.rules.QuotaValidator;
+import io.sealift.coordinator.rules.ReplicationRetryPolicy;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -56,7 +56,8 @@ public record JobControl(DecisionContext context) implements Decider {
       carryOut(job, target, control.action());
     }
     if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
-      // Check that each target's hub will have the image. This comes after the retries, because one retried target may be the copy to that hub.
+      // Check that each target's hub will have the image. This comes after the retries, because one
+      // retried target may be the copy to that hub.
       willing.forEach(
           target ->
               HubRouting.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
@@ -82,7 +83,7 @@ public record JobControl(DecisionContext context) implements Decider {
     String text =
         "job %s has no target to %s now"
             .formatted(job.jobId(), action.name().toLowerCase(Locale.ROOT));
-    if (ReplicationRetryRules.isWanted(state(), job)) {
+    if (ReplicationRetryPolicy.isWanted(state(), job)) {
       return RefusedException.conflict("jobId", text)
           .remedy("it was cancelled, so run", "job retry", job.jobId());
     }
@@ -130,7 +131,9 @@ public record JobControl(DecisionContext context) implements Decider {
     }
   }
 
-  /** Refuses the command unless all these targets can be retried. Runs before any target is changed. */
+  /**
+   * Refuses the command unless all these targets can be retried. Runs before any target is changed.
+   */
   private void requireRetriable(CopyJob job, List<TargetCopy> targets) {
     if (job.kind() == JobKind.IMPORT) {
       throw RefusedException.conflict(
@@ -161,10 +164,13 @@ public record JobControl(DecisionContext context) implements Decider {
     }
   }
 
-  /** Refuses a resume or retry if a target has lost a required permission or the source image is deprecated, as for a new copy. */
+  /**
+   * Refuses a resume or retry if a target has lost a required permission or the source image is
+   * deprecated, as for a new copy.
+   */
   private void requireAdmitted(CopyJob job, List<TargetCopy> targets) {
     for (TargetCopy target : targets) {
-      Optional<TargetRights.MissingRight> loss = rights().missingRight(target);
+      Optional<TargetPermissionChecker.MissingRight> loss = rights().missingRight(target);
       if (loss.isPresent()) {
         throw RefusedException.conflict(
             "jobId",
@@ -192,10 +198,10 @@ public record JobControl(DecisionContext context) implements Decider {
    * of the failed copy is not reused.
    */
   private void retry(CopyJob job, TargetCopy target) {
-    target.image(state()).ifPresent(image -> HoldRules.requireNotReplaced(state(), image));
+    target.image(state()).ifPresent(image -> HoldValidator.requireNotReplaced(state(), image));
     List<Snapshot> sources = sources(job);
     if (job.kind() != JobKind.REPAIR) {
-      QuotaRules.requireCopyFits(state(), job.account(), "region", target.region(), sources);
+      QuotaValidator.requireCopyFits(state(), job.account(), "region", target.region(), sources);
     }
     List<SnapshotId> snapshots =
         jobs().addSnapshots(job, sources, target.region(), target.keyReference());

@@ -3,9 +3,9 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyPlan;
-import io.sealift.coordinator.rules.CopyRules;
-import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.CopyRequestValidator;
 import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
@@ -39,7 +39,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Creates jobs from validated plans. Request tokens make this idempotent: each token creates exactly one job. */
+/**
+ * Creates jobs from validated plans. Request tokens make this idempotent: each token creates
+ * exactly one job.
+ */
 public record JobFactory(DecisionContext context) implements Decider {
   public CopyJob copy(AccountId account, CopyPlan plan, Object request) {
     CopyJob job =
@@ -115,7 +118,7 @@ public record JobFactory(DecisionContext context) implements Decider {
             Optional.empty(),
             List.of(source.snapshotId()),
             List.of(broken.region()),
-            CopyRules.DEFAULT_PRIORITY,
+            CopyRequestValidator.DEFAULT_PRIORITY,
             Optional.empty(),
             now(),
             Optional.empty(),
@@ -333,7 +336,10 @@ public record JobFactory(DecisionContext context) implements Decider {
    */
   public Optional<CopyJobId> findByToken(AccountId account, String token, Object request) {
     Optional<AcceptedRequest> before =
-        state().find(AcceptedRequest.class, AcceptedRequest.key(account, FieldRules.token(token)));
+        state()
+            .find(
+                AcceptedRequest.class,
+                AcceptedRequest.key(account, RequestFieldValidator.token(token)));
     if (before.isPresent() && !before.get().fingerprint().equals(RequestFingerprint.of(request))) {
       throw new RefusedException(RefusalReason.TOKEN_REUSED, "requestToken", before.get().jobId());
     }

@@ -3,13 +3,13 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -22,7 +22,8 @@ import java.util.Optional;
 
 /**
  * Decides when a region's catalogue may be rebuilt from its store, and which work must wait for the
- * rebuild. Deletions wait, because a rebuild works from an agent's listing of the store, and would add back a snapshot that was deleted after the listing.
+ * rebuild. Deletions wait, because a rebuild works from an agent's listing of the store, and would
+ * add back a snapshot that was deleted after the listing.
  */
 public record RebuildScheduler(DecisionContext context) implements Decider {
   /**
@@ -34,7 +35,7 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   public static RegionId requireAllowed(
       ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
     new AccountResources(state, caller).requireAdministrator();
-    RegionId region = FieldRules.region("region", wanted.region(), state.regions());
+    RegionId region = RequestFieldValidator.region("region", wanted.region(), state.regions());
     if (Restore.awaitsComparison(state, region)) {
       throw RefusedException.conflict(
           "region", "%s: %s, and that includes a rebuild".formatted(region, Restore.WAITS));
@@ -58,7 +59,7 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
    */
   public void retryUnreadSnapshots(RegionId region) {
     ClusterState state = state();
-    UnreadSnapshots unread = UnreadSnapshots.of(state, region);
+    UnreadableSnapshotsMarker unread = UnreadableSnapshotsMarker.of(state, region);
     if ((unread.due() || unread.keys().stream().anyMatch(key -> isUsable(state, key)))
         && mayDelete(state, region)) {
       changes().remove(unread.key());
@@ -70,7 +71,8 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Registers a finished target's snapshots with the region's running rebuild, so that they are not marked as lost if the agent listed the store before they existed.
+   * Registers a finished target's snapshots with the region's running rebuild, so that they are not
+   * marked as lost if the agent listed the store before they existed.
    */
   void finished(TargetCopy target) {
     state()
@@ -90,7 +92,8 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether files may be deleted from a region's store. False during a rebuild and before the comparison after a restore, when the journal may not match the store.
+   * Whether files may be deleted from a region's store. False during a rebuild and before the
+   * comparison after a restore, when the journal may not match the store.
    */
   public static boolean mayDelete(ClusterState state, RegionId region) {
     return !state.work().isRebuilding(region) && !Restore.awaitsComparison(state, region);

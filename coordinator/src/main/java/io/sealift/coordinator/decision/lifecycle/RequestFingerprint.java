@@ -9,14 +9,18 @@ import io.sealift.security.signature.Hashes;
 final class RequestFingerprint {
   private RequestFingerprint() {}
 
-  /** Returns the SHA-256 of the request as JSON with sorted maps, and without the advisory fields that may differ between retries. */
+  /**
+   * Returns the SHA-256 of the request as JSON with sorted maps, and without the advisory fields
+   * that may differ between retries.
+   */
   static String of(Object request) {
     try {
       byte[] json =
           StrictJson.mapper()
               .writer()
               .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-              // Omits the request's advisory fields: they have a separate @JsonView, so selecting another view excludes them.
+              // Omits the request's advisory fields: they have a separate @JsonView, so selecting
+              // another view excludes them.
               .withView(Object.class)
               .writeValueAsBytes(request);
       return Hashes.sha256Hex(json);

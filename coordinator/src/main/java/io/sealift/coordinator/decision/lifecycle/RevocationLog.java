@@ -2,13 +2,13 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JournalRevision;
-import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Revocations.Kind;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -23,7 +23,10 @@ public record RevocationLog(DecisionContext context) implements Decider {
     note(Optional.empty(), Kind.ACCESS_KEY, id, Optional.empty(), revoked);
   }
 
-  /** Records that a share was revoked. The revocation is permanent, because sharing again creates a share with a new id. */
+  /**
+   * Records that a share was revoked. The revocation is permanent, because sharing again creates a
+   * share with a new id.
+   */
   public void share(Share share) {
     note(Optional.of(share.name(state())), Kind.SHARE, share.id(), Optional.empty(), true);
   }
@@ -33,7 +36,8 @@ public record RevocationLog(DecisionContext context) implements Decider {
    * withdrawn state during the call.
    */
   public void version(VersionId id, boolean revoked) {
-    for (NameRecord.WithdrawnBuild withdrawn : NameRecord.of(state(), id.nameId()).withdrawn()) {
+    for (ImageNameRecord.WithdrawnBuild withdrawn :
+        ImageNameRecord.of(state(), id.nameId()).withdrawn()) {
       if (withdrawn.number() == id.number()) {
         // Always hashes version number 1, because a withdrawal covers the build under any number.
         byte[] statement =
@@ -53,7 +57,8 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records a revocation again with a new timestamp, so that it supersedes any older entry that a site may still report.
+   * Records a revocation again with a new timestamp, so that it supersedes any older entry that a
+   * site may still report.
    */
   public void renew(Optional<ImageNameId> name, Revocations.Entry entry) {
     note(name, entry.kind(), entry.id(), entry.build(), true);
@@ -63,7 +68,7 @@ public record RevocationLog(DecisionContext context) implements Decider {
       Optional<ImageNameId> name,
       Kind kind,
       String id,
-      Optional<NameRecord.WithdrawnBuild> build,
+      Optional<ImageNameRecord.WithdrawnBuild> build,
       boolean revoked) {
     Revocations list = Revocations.of(state(), name);
     if (revoked || list.find(kind, id).isPresent()) {
@@ -76,16 +81,16 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns a timestamp that is later than that of every revocation in the list. It is based on the wall clock, so that a
-   * head office that was rolled back does not reuse stamps.
+   * Returns a timestamp that is later than that of every revocation in the list. It is based on the
+   * wall clock, so that a head office that was rolled back does not reuse stamps.
    */
-  private DecisionStamp nextStamp(Revocations list) {
-    DecisionStamp byClock =
-        new DecisionStamp(JournalRevision.journal(state()), now().toEpochMilli());
+  private DecisionSequenceNumber nextStamp(Revocations list) {
+    DecisionSequenceNumber byClock =
+        new DecisionSequenceNumber(JournalRevision.journal(state()), now().toEpochMilli());
     if (list.entries().isEmpty() || list.entries().get(0).stamp().isBefore(byClock)) {
       return byClock;
     }
-    DecisionStamp newest = list.entries().get(0).stamp();
-    return new DecisionStamp(newest.journal(), newest.sequence() + 1);
+    DecisionSequenceNumber newest = list.entries().get(0).stamp();
+    return new DecisionSequenceNumber(newest.journal(), newest.sequence() + 1);
   }
 }

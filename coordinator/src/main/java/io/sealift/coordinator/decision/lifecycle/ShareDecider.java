@@ -1,10 +1,10 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.rules.ImageChangeValidator;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Share;
@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the commands about shares, and emits an event for each change. The removal of a share is refused
- * if the account could still see one of the images through a wider share.
+ * Decides the commands about shares, and emits an event for each change. The removal of a share is
+ * refused if the account could still see one of the images through a wider share.
  */
 public record ShareDecider(DecisionContext context) implements Decider {
   /**
@@ -29,14 +29,16 @@ public record ShareDecider(DecisionContext context) implements Decider {
    * @throws RefusedException if the owner has no such image, a receiver is invalid, or an image
    *     would have too many shares
    */
-  public String change(AccountId owner, NameCommand.ChangeShares command) {
+  public String change(AccountId owner, ImageVersionCommand.ChangeShares command) {
     return change(ImageReference.requireOwn(state(), owner, command.image()), command);
   }
 
-  private String change(ImageReference reference, NameCommand.ChangeShares command) {
+  private String change(ImageReference reference, ImageVersionCommand.ChangeShares command) {
     ImageVersions named = new ImageVersions(state(), reference.named().id());
     AccountId owner = named.id().account();
-    command.remove().forEach(name -> ImageRules.receiver(state(), owner, "removeAccounts", name));
+    command
+        .remove()
+        .forEach(name -> ImageChangeValidator.receiver(state(), owner, "removeAccounts", name));
     if (reference.image().isPresent()) {
       return changeImage(reference.image().get(), command.add(), command.remove());
     }
@@ -51,7 +53,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
       if (add(subject, owner, name)) {
         images.forEach(
             image ->
-                ImageRules.requireWithinShareLimit(
+                ImageChangeValidator.requireWithinShareLimit(
                     policy().catalog(), state().shares().of(image).size()));
       }
     }
@@ -71,20 +73,21 @@ public record ShareDecider(DecisionContext context) implements Decider {
           "imageId", "%s is your own image; name the accounts that lose it".formatted(image));
     }
     return change(
-        reference, new NameCommand.ChangeShares(image, List.of(), List.of(receiver.value())));
+        reference,
+        new ImageVersionCommand.ChangeShares(image, List.of(), List.of(receiver.value())));
   }
 
   /**
    * Adds and removes the shares of one image, and returns the image's id. A request that names no
    * account changes nothing, in any state of the image.
    *
-   * @throws RefusedException if {@link ImageRules#checkShare} refuses the request
+   * @throws RefusedException if {@link ImageChangeValidator#checkShare} refuses the request
    */
   public String changeImage(AccountId owner, CatalogCommand.ShareImage request) {
-    Image image = ImageRules.checkShare(state(), policy().catalog(), owner, request);
+    Image image = ImageChangeValidator.checkShare(state(), policy().catalog(), owner, request);
     Subject subject = Subject.of(image.imageId());
-    ImageRules.limitToOneCall(request.remove()).forEach(name -> remove(subject, name));
-    ImageRules.limitToOneCall(request.add()).forEach(name -> add(subject, owner, name));
+    ImageChangeValidator.limitToOneCall(request.remove()).forEach(name -> remove(subject, name));
+    ImageChangeValidator.limitToOneCall(request.add()).forEach(name -> add(subject, owner, name));
     return image.imageId().value();
   }
 
@@ -95,11 +98,16 @@ public record ShareDecider(DecisionContext context) implements Decider {
             image.region().value(), image.imageId().value(), add, remove));
   }
 
-  /** Shares a name, version or image with an account. Returns false if that share exists already. */
+  /**
+   * Shares a name, version or image with an account. Returns false if that share exists already.
+   */
   private boolean add(Subject subject, AccountId owner, String name) {
     Share share =
         new Share(
-            ids().next(), subject, ImageRules.receiver(state(), owner, "addAccounts", name), now());
+            ids().next(),
+            subject,
+            ImageChangeValidator.receiver(state(), owner, "addAccounts", name),
+            now());
     if (state().find(share.key()).isPresent()) {
       return false;
     }
@@ -109,8 +117,8 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Ends the account's shares of a name, version or image. That includes a suspended share, because the
-   * confirmation of a restore would bring it back.
+   * Ends the account's shares of a name, version or image. That includes a suspended share, because
+   * the confirmation of a restore would bring it back.
    */
   private void remove(Subject subject, String account) {
     Share.withSuspended(state(), subject).stream()

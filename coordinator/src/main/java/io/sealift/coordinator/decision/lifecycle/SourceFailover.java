@@ -3,9 +3,9 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnusableReason;
@@ -28,16 +28,20 @@ public record SourceFailover(DecisionContext context) implements Decider {
   private static final int MAX_CANDIDATES = 200;
 
   /**
-   * Switches a target to the best region that has copies of all its disks, and returns false if none is reachable. The new source may bypass the target's hub, so that a faulty hub does not cut off its sites.
+   * Switches a target to the best region that has copies of all its disks, and returns false if
+   * none is reachable. The new source may bypass the target's hub, so that a faulty hub does not
+   * cut off its sites.
    */
   public boolean switchToBest(TargetCopy target) {
     return take(target, regions -> regions);
   }
 
   /**
-   * Switches a target's source to the region after {@code present}, round-robin in alphabetical order. Used when the source or the target needs a software upgrade. It never bypasses a hub, because the target would keep that route after its upgrade.
- *
- * @return false if no other region can be the source
+   * Switches a target's source to the region after {@code present}, round-robin in alphabetical
+   * order. Used when the source or the target needs a software upgrade. It never bypasses a hub,
+   * because the target would keep that route after its upgrade.
+   *
+   * @return false if no other region can be the source
    */
   public boolean switchToNext(TargetCopy target, RegionId present) {
     Comparator<String> inTurn =
@@ -106,8 +110,8 @@ public record SourceFailover(DecisionContext context) implements Decider {
       }
     }
     List<SnapshotId> ids = sources.stream().map(Snapshot::snapshotId).toList();
-    SourceOverride.HubCopy copy =
-        new SourceOverride.HubCopy(
+    CopySourceOverride.HubCopy copy =
+        new CopySourceOverride.HubCopy(
             ids,
             ids.stream()
                 .flatMap(id -> state().images().usingSnapshot(id).stream())
@@ -117,17 +121,21 @@ public record SourceFailover(DecisionContext context) implements Decider {
             sources.stream().map(Snapshot::keyReference).distinct().toList());
     TargetCopy changed =
         target
-            .withHop(Optional.of(new SourceOverride(sources.get(0).region(), Optional.of(copy))))
-            // Take the total size from the new source, because the old source may have reported a wrong size.
+            .withHop(
+                Optional.of(new CopySourceOverride(sources.get(0).region(), Optional.of(copy))))
+            // Take the total size from the new source, because the old source may have reported a
+            // wrong size.
             .withBytesTotal(state().segments().plainBytes(ids));
     changes().put(changed);
     return changed;
   }
 
   /**
-   * Selects the base of a started copy again after its source has changed, because the new source may not be allowed to make a patch against the current base. A base with the same digest, as in a repair, is kept.
- *
- * @param position the index of the disk in its image
+   * Selects the base of a started copy again after its source has changed, because the new source
+   * may not be allowed to make a patch against the current base. A base with the same digest, as in
+   * a repair, is kept.
+   *
+   * @param position the index of the disk in its image
    */
   private Snapshot withBaseForSource(TargetCopy target, int position, Snapshot disk) {
     boolean isEqual =
@@ -140,7 +148,10 @@ public record SourceFailover(DecisionContext context) implements Decider {
         : disk.withBase(new DeltaBaseSelector(state()).ofCopy(target, position, disk));
   }
 
-  /** After an import has finished, selects a base for the region's running copies that have none, because they may be able to reuse the imported image. */
+  /**
+   * After an import has finished, selects a base for the region's running copies that have none,
+   * because they may be able to reuse the imported image.
+   */
   void imported(TargetCopy done) {
     for (TargetCopy copy :
         state()
@@ -162,7 +173,10 @@ public record SourceFailover(DecisionContext context) implements Decider {
     }
   }
 
-  /** Switches the targets that copy from {@code broken} to another source, after a repair has replaced that snapshot. Targets without another source fail. */
+  /**
+   * Switches the targets that copy from {@code broken} to another source, after a repair has
+   * replaced that snapshot. Targets without another source fail.
+   */
   void replaced(SnapshotId broken) {
     for (TargetCopy copy : state().references().copiesOf(broken).distinct().toList()) {
       boolean readsIt = copy.hubCopy().map(other -> other.disks().contains(broken)).orElse(true);

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the state of a target, and everything that depends on it: image, tasks, job, deletions and
- * the events for users.
+ * Changes the state of a target, and everything that depends on it: image, tasks, job, deletions
+ * and the events for users.
  */
 public record TargetLifecycle(DecisionContext context) implements Decider {
   /**
@@ -74,7 +74,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Publishes the task that the target needs in its current state. Does nothing while the region awaits its comparison after a restore.
+   * Publishes the task that the target needs in its current state. Does nothing while the region
+   * awaits its comparison after a restore.
    */
   public void restart(TargetCopy target) {
     if (isHeld(target)) {
@@ -105,7 +106,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records the written manifests, then commits the remaining snapshots or completes the target. The segment records are removed, because each manifest now lists its snapshot's files.
+   * Records the written manifests, then commits the remaining snapshots or completes the target.
+   * The segment records are removed, because each manifest now lists its snapshot's files.
    *
    * @return false, with nothing changed, if the region reports more data than a disk can hold
    */
@@ -121,12 +123,13 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       changes().put(state().snapshot(id).orElseThrow().committed(manifest, transferredBytes));
     }
     dropTasks(target.id());
-    if (CommitBatch.of(state(), target).isEmpty()) {
+    if (SnapshotCommitBatch.of(state(), target).isEmpty()) {
       available(target);
     } else {
       restart(target);
     }
-    // Remove the segment records last. Otherwise a reader that applies the journal record by record would see the target's progress drop.
+    // Remove the segment records last. Otherwise a reader that applies the journal record by record
+    // would see the target's progress drop.
     manifests.forEach(manifest -> removeSegments(manifest.snapshotId()));
     return true;
   }
@@ -192,7 +195,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
-      // Refuse to cancel: the comparison after the restore has already counted some disks, and deleting them would keep it from recovering the whole image.
+      // Refuse to cancel: the comparison after the restore has already counted some disks, and
+      // deleting them would keep it from recovering the whole image.
       throw RefusedException.conflict(
           "region", "%s: %s; try again later".formatted(target.region(), Restore.WAITS));
     }
@@ -274,7 +278,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting at the end needs only one journal record per disk.
+   * Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting at
+   * the end needs only one journal record per disk.
    */
   private void removeSegments(SnapshotId snapshotId) {
     long received = state().segments().uncountedTraffic(snapshotId);

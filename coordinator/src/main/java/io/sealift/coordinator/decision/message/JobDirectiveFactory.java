@@ -43,7 +43,9 @@ public final class JobDirectiveFactory {
   }
 
   /**
-   * Returns the jobs and operations with directives that agents no longer need. That is the case once the batch removes a job's request token or archives a cancelled operation: by then, none of their tasks is left in Kafka.
+   * Returns the jobs and operations with directives that agents no longer need. That is the case
+   * once the batch removes a job's request token or archives a cancelled operation: by then, none
+   * of their tasks is left in Kafka.
    */
   public static List<CopyJobId> expired(Changes changes) {
     return changes

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.message;
 
-import io.sealift.coordinator.decision.lifecycle.CommitBatch;
+import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.state.CopyJob;
@@ -18,9 +18,9 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.SegmentFileName;
-import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotCommit;
 import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Builds the message of a task for agents from the state, with tickets and signatures. */
-public record TaskMessageFactory(ClusterState state, TaskTickets tickets, TextSigner entries) {
+public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, TextSigner entries) {
   /** Returns the message of a task, or empty if its target no longer exists. */
   public Optional<TaskMessage> of(CopyTask task) {
     if (task.work() instanceof CopyTask.Delete delete) {
@@ -88,7 +88,7 @@ public record TaskMessageFactory(ClusterState state, TaskTickets tickets, TextSi
       return new TaskMessage.ReadManifests(task.head(), rebuild.tally().after());
     }
     Operation.Verification verification = (Operation.Verification) operation.kind();
-    List<SnapshotCheck> checks =
+    List<SnapshotVerificationRange> checks =
         verification.snapshots().stream()
             .flatMap(id -> state.snapshot(id).stream())
             .flatMap(disk -> disk.wholeCheck().stream())
@@ -119,7 +119,8 @@ public record TaskMessageFactory(ClusterState state, TaskTickets tickets, TextSi
     long segmentBytes = snapshot.geometry().segmentLength(work.segment());
     CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
     DeltaBaseSelector older = new DeltaBaseSelector(state);
-    // Copy without a base if an earlier attempt has stalled, because a hanging file of the base may be the cause, or if the base is no longer shared with the account.
+    // Copy without a base if an earlier attempt has stalled, because a hanging file of the base may
+    // be the cause, or if the base is no longer shared with the account.
     Optional<SnapshotId> base =
         target.transfer() != TransferMode.FULL && !task.hasStalled()
             ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent())
@@ -177,7 +178,7 @@ public record TaskMessageFactory(ClusterState state, TaskTickets tickets, TextSi
 
   private TaskMessage commit(CopyTask task, TargetCopy target) {
     List<SnapshotCommit> commits = new ArrayList<>();
-    for (SnapshotId id : CommitBatch.of(state, target)) {
+    for (SnapshotId id : SnapshotCommitBatch.of(state, target)) {
       Snapshot snapshot = snapshot(id);
       List<SegmentFileName> files =
           state.segments().of(id).values().stream()

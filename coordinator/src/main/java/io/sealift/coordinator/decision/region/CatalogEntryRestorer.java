@@ -6,8 +6,8 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Restore;
@@ -29,18 +29,19 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.publisher.PublisherStatement;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Adds a snapshot that a rebuild found in the store to the catalogue, with its image and its owner. The image's other disks count as lost until they are found, too.
+ * Adds a snapshot that a rebuild found in the store to the catalogue, with its image and its owner.
+ * The image's other disks count as lost until they are found, too.
  *
  * <p>An agent wrote the report, so {@link CatalogEntryVerifier} must accept the entry first. Even
  * then, nothing here changes an object of another region or account.
@@ -51,7 +52,7 @@ record CatalogEntryRestorer(
     DecisionContext context, RegionId region, CatalogEntryVerifier trust, Consumer<String> notes)
     implements Decider {
   /** Adds the snapshot, or returns why it must not be added. */
-  Optional<String> add(FoundSnapshot found) {
+  Optional<String> add(DiscoveredSnapshot found) {
     CatalogEntry entry;
     try {
       entry = CatalogEntry.parse(found.catalog());
@@ -123,7 +124,7 @@ record CatalogEntryRestorer(
         .ifPresent(id -> changes().put(new ResourceGroup(owner, id, id, now())));
   }
 
-  private Snapshot snapshot(FoundSnapshot found, CatalogEntry entry) {
+  private Snapshot snapshot(DiscoveredSnapshot found, CatalogEntry entry) {
     return new Snapshot(
         found.snapshotId(),
         region,
@@ -175,7 +176,8 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Keeps the newer of two snapshots that claim to be the same disk of an image. This happens if one is the result of repairing the other.
+   * Keeps the newer of two snapshots that claim to be the same disk of an image. This happens if
+   * one is the result of repairing the other.
    */
   private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
     if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
@@ -205,7 +207,7 @@ record CatalogEntryRestorer(
     }
     open.ifPresent(
         target ->
-            new InterruptedTargets(context)
+            new InterruptedTargetCleanup(context)
                 .end(
                     target,
                     Optional.empty(),
@@ -225,9 +227,11 @@ record CatalogEntryRestorer(
     VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
     boolean isNewVersion = state().names().images(version).isEmpty();
 
-    // Restore a deleted version as withdrawn. Its catalogue entry is still validly signed, so a region could otherwise make it the latest version.
+    // Restore a deleted version as withdrawn. Its catalogue entry is still validly signed, so a
+    // region could otherwise make it the latest version.
     boolean wasDeleted =
-        isNewVersion && version.number() <= NameRecord.of(state(), version.nameId()).deletedUpTo();
+        isNewVersion
+            && version.number() <= ImageNameRecord.of(state(), version.nameId()).deletedUpTo();
     Image image =
         new Image(
             described.imageId(),
@@ -272,7 +276,8 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Returns the version that the manifest names, or another if different content has taken that number. That happens if the region was unreachable while the journal was lost.
+   * Returns the version that the manifest names, or another if different content has taken that
+   * number. That happens if the region was unreachable while the journal was lost.
    */
   private VersionId freeVersion(CatalogEntry.ImageDetails described) {
     ImageVersions named = new ImageVersions(state(), described.version().nameId());
@@ -300,7 +305,7 @@ record CatalogEntryRestorer(
    */
   private void restoreSignatures(
       VersionId id, CatalogEntry.ImageDetails described, boolean isNewVersion) {
-    ImageStatement statement =
+    PublisherStatement statement =
         id.statement(
             described
                 .traits()
@@ -311,7 +316,7 @@ record CatalogEntryRestorer(
         .flatMap(value -> PublisherSignature.ifValid(statement, value).stream())
         .forEach(signature -> ledger().sign(id, signature));
     Version version = Version.of(state(), id);
-    NameRecord name = NameRecord.of(state(), id.nameId());
+    ImageNameRecord name = ImageNameRecord.of(state(), id.nameId());
     boolean wasUnsigned = described.unsigned().orElse(false);
     if (wasUnsigned && isNewVersion && !version.has(Version.Status.WITHDRAWN)) {
       changes().put(version.withStatus(Version.Status.UNSIGNED));
@@ -347,7 +352,8 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Whether the image may use a disk: its snapshot id is unused, or belongs to a snapshot with the same region, owner and digest.
+   * Whether the image may use a disk: its snapshot id is unused, or belongs to a snapshot with the
+   * same region, owner and digest.
    */
   private boolean isFree(CatalogEntry.Disk disk, CatalogEntry entry) {
     return !isGarbage(disk.snapshotId())

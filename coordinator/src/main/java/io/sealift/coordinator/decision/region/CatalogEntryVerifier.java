@@ -9,7 +9,7 @@ import io.sealift.coordinator.state.cluster.CatalogEntry.ImageDetails;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.protocol.message.CatalogText;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a rebuild trusts the catalogue entry in a manifest. It does if a coordinator has signed the entry, or an administrator has accepted it with {@code --adopt}. Confined to the engine's thread.
+ * Decides whether a rebuild trusts the catalogue entry in a manifest. It does if a coordinator has
+ * signed the entry, or an administrator has accepted it with {@code --adopt}. Confined to the
+ * engine's thread.
  */
 final class CatalogEntryVerifier implements Decider {
   /**
@@ -53,7 +55,10 @@ final class CatalogEntryVerifier implements Decider {
     return context;
   }
 
-  /** Returns the ids of the unsigned catalogue entries that the administrator has accepted with {@code --adopt}, and that the rebuild has not found yet. */
+  /**
+   * Returns the ids of the unsigned catalogue entries that the administrator has accepted with
+   * {@code --adopt}, and that the rebuild has not found yet.
+   */
   List<String> adopt() {
     return adopt;
   }
@@ -62,7 +67,10 @@ final class CatalogEntryVerifier implements Decider {
     return adopt.contains(RecoveryApi.Rebuild.ALL);
   }
 
-  /** Whether this rebuild has refused an unsigned catalogue entry that an administrator could accept with {@code --adopt}. */
+  /**
+   * Whether this rebuild has refused an unsigned catalogue entry that an administrator could accept
+   * with {@code --adopt}.
+   */
   boolean foundUnsigned() {
     return foundUnsigned;
   }
@@ -80,7 +88,7 @@ final class CatalogEntryVerifier implements Decider {
   }
 
   /** Accepts the entry, or returns why it must not be believed. */
-  Optional<String> accept(CatalogText text, CatalogEntry entry) {
+  Optional<String> accept(SerializedCatalogEntry text, CatalogEntry entry) {
     if (CatalogEntry.isSigned(text, context.signatures(), region)) {
       return Optional.empty();
     }
@@ -93,7 +101,8 @@ final class CatalogEntryVerifier implements Decider {
     if (!isPlausible(entry)) {
       return Optional.of(claim + ", and its number or time is impossible");
     }
-    // Derive the id from the entry's content, so that the region cannot change the entry between an administrator's review and approval.
+    // Derive the id from the entry's content, so that the region cannot change the entry between an
+    // administrator's review and approval.
     String id =
         "e-" + Hashes.sha256Hex(text.value().getBytes(StandardCharsets.UTF_8)).substring(0, 32);
     if (adopt.remove(id) || adoptsAll()) {

@@ -2,33 +2,37 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.EndedTerms;
 import io.sealift.coordinator.state.HighestUsedVersion;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.PastEngineTerms;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SignedPosition;
+import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
 import java.util.Optional;
 
 /**
  * Notices that the journal has lost decisions, and then treats it as a restored backup. The proof
- * of a loss is a {@link JournalPosition} that a coordinator or a site has seen, and that the journal lacks. The journal then gets a start time after that position, so that the same proof cannot trigger a second restore.
+ * of a loss is a {@link JournalPosition} that a coordinator or a site has seen, and that the
+ * journal lacks. The journal then gets a start time after that position, so that the same proof
+ * cannot trigger a second restore.
  */
 public record JournalLossDetector(DecisionContext context) implements Decider {
   /**
-   * The length of the random id of a term, the period in which one coordinator owns the engine. It holds about 50 bits. Sites send the id each minute, so it is short.
+   * The length of the random id of a term, the period in which one coordinator owns the engine. It
+   * holds about 50 bits. Sites send the id each minute, so it is short.
    */
   private static final int TERM_CHARACTERS = 10;
 
   /**
-   * Starts a new term, the period in which one coordinator owns the engine. If the journal lacks {@code marked}, it is treated as a restored backup.
+   * Starts a new term, the period in which one coordinator owns the engine. If the journal lacks
+   * {@code marked}, it is treated as a restored backup.
    *
    * @param marked the newest journal position that this coordinator has ever seen
    */
@@ -43,17 +47,20 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
     String id = ids().next();
     JournalHistory after =
         before.inNewTerm(id.substring(Math.max(0, id.length() - TERM_CHARACTERS)));
-    changes().put(new EndedTerms(after.earlier()));
+    changes().put(new PastEngineTerms(after.earlier()));
     changes().put(new JournalRevision(after.end().term(), after.end().revision()));
   }
 
-  /** Checks the signed journal position that a site has last seen. If the journal lacks that position, treats the journal as a restored backup and returns true. */
-  public boolean checkPosition(RegionId region, SignedPosition seen) {
+  /**
+   * Checks the signed journal position that a site has last seen. If the journal lacks that
+   * position, treats the journal as a restored backup and returns true.
+   */
+  public boolean checkPosition(RegionId region, SignedJournalPosition seen) {
     boolean isProof =
         JournalRevision.history(state()).lacks(seen.position())
             && context
                 .signatures()
-                .verifies(SignedPosition.PURPOSE, seen.position().text(), seen.signature());
+                .verifies(SignedJournalPosition.PURPOSE, seen.position().text(), seen.signature());
     if (isProof) {
       suspend(
           seen.position(),
@@ -72,7 +79,8 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records the highest version number of a name that a site reports during a rebuild, so that it is never reused. The report must carry a coordinator's signature.
+   * Records the highest version number of a name that a site reports during a rebuild, so that it
+   * is never reused. The report must carry a coordinator's signature.
    */
   public void numberSeen(ReportMessage.NumberSeen report) {
     if (!state().work().isRebuilding(report.region())

@@ -10,8 +10,8 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionKey;
-import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -25,7 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Accepts the permanent loss of a region's key ring, or of the keys and key versions that an outdated key ring lacks. After the loss of the whole ring, the region takes the next ring that an agent finds or creates.
+ * Accepts the permanent loss of a region's key ring, or of the keys and key versions that an
+ * outdated key ring lacks. After the loss of the whole ring, the region takes the next ring that an
+ * agent finds or creates.
  */
 public record KeyRingReplacement(DecisionContext context) implements Decider {
   /**
@@ -45,13 +47,16 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
     return giveUp(account, region, effect, ring.condition() == KeyRingCondition.MISSING);
   }
 
-  /** Marks all keys of the ring (if {@code whole}) or only its missing keys as lost, with the images that need them. Returns the id of the operation that lists the losses. */
+  /**
+   * Marks all keys of the ring (if {@code whole}) or only its missing keys as lost, with the images
+   * that need them. Returns the id of the operation that lists the losses.
+   */
   String giveUp(AccountId account, RegionId region, Effect effect, boolean whole) {
     ClusterState state = state();
     KeyRingRecord ring = KeyRingRecord.of(state, region);
     Changes.Savepoint before = changes().savepoint();
-    RegionDataLoss loss = new RegionDataLoss(context);
-    RegionDataLoss.LostImages losses =
+    DataLossRecorder loss = new DataLossRecorder(context);
+    DataLossRecorder.LostImages losses =
         loss.lose(
             region,
             snapshot -> whole || UnusableReason.lacksKey(state, snapshot),
@@ -83,7 +88,7 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
                 keys.stream()
                     .filter(key -> !key.isOfRegion())
                     .flatMap(key -> lines(key, whole, verb))
-                    .limit(RegionDataLoss.MAX_LINES),
+                    .limit(DataLossRecorder.MAX_LINES),
                 ring.storeKeys().needed().stream().map(needed -> line(needed, verb)),
                 losses.lines(verb))
             .flatMap(Function.identity())
@@ -100,7 +105,8 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
   }
 
   private String unlisted(KeyRingRecord ring) {
-    return !ring.storeKeys().needed().isEmpty() || UnknownStore.isIn(state(), ring.region())
+    return !ring.storeKeys().needed().isEmpty()
+            || PreexistingSnapshotsMarker.isIn(state(), ring.region())
         ? ", besides those that only the store has"
         : "";
   }

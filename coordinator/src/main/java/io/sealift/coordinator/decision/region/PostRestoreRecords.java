@@ -7,9 +7,9 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HighestUsedVersion;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.JournalRevision;
-import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
@@ -31,7 +31,8 @@ import java.util.function.Consumer;
  * Computes the records that follow a backup in a restored journal. They are written in the same
  * transaction, so no coordinator ever sees the backup without them.
  *
- * <p>The records mark the journal as restored, suspend all access keys, shares and added regions, and remove all tasks. Confined to one thread.
+ * <p>The records mark the journal as restored, suspend all access keys, shares and added regions,
+ * and remove all tasks. Confined to one thread.
  */
 public final class PostRestoreRecords {
   private static final String ADMINISTRATOR = Account.KIND + Account.FIRST_ADMINISTRATOR;
@@ -46,7 +47,7 @@ public final class PostRestoreRecords {
   public void read(String key, Optional<Entity> entity) {
     if (entity.orElse(null) instanceof Image image) {
       highestVersion = Math.max(highestVersion, image.version().number());
-    } else if (entity.orElse(null) instanceof NameRecord named) {
+    } else if (entity.orElse(null) instanceof ImageNameRecord named) {
       highestVersion = Math.max(highestVersion, named.deletedUpTo());
     } else if (entity.orElse(null) instanceof HighestUsedVersion used) {
       highestVersion = Math.max(highestVersion, used.number());
@@ -68,7 +69,8 @@ public final class PostRestoreRecords {
   }
 
   /**
-   * Returns the records to append to the journal after the backup's records, in order. An empty value is a tombstone.
+   * Returns the records to append to the journal after the backup's records, in order. An empty
+   * value is a tombstone.
    *
    * @param administratorKey a new key, which is the only one that works after the restore
    */

@@ -8,10 +8,10 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.RecoveryApi;
@@ -26,7 +26,10 @@ import java.util.function.Consumer;
  * each page covers a range of ids, and a snapshot of that range that it does not name is gone.
  */
 public record RebuildReportDecider(DecisionContext context) implements Decider {
-  /** Compares one page of the agent's listing of the store with the catalogue. A repeated page changes nothing, and a page after a gap is ignored. */
+  /**
+   * Compares one page of the agent's listing of the store with the catalogue. A repeated page
+   * changes nothing, and a page after a gap is ignored.
+   */
   public void page(ManifestPage page, Optional<Operation> asked) {
     Optional<Operation> operation = asked.filter(found -> continues(found, page.after()));
     if (operation.isEmpty()) {
@@ -36,7 +39,10 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
     compare(operation.get(), comparison -> comparison.page(page));
   }
 
-  /** Ends the rebuild after the agent has sent the last page of its listing of the store. If a page is missing, the task runs again. */
+  /**
+   * Ends the rebuild after the agent has sent the last page of its listing of the store. If a page
+   * is missing, the task runs again.
+   */
   public void read(ManifestsRead read, Optional<Operation> asked) {
     Optional<CopyTask> task = state().task(read.head().taskId());
     if (asked.filter(found -> continues(found, read.last())).isEmpty() || task.isEmpty()) {
@@ -58,13 +64,17 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
     changes().remove(task.get().key());
     if (rebuild.effect() == Operation.Effect.ADD
         && (rebuild.tally().added() > 0 || Restore.awaitsComparison(state(), ended.region()))) {
-      // Start a scrub, because records of damage may have been lost with the journal, and a rebuild reads only manifests.
+      // Start a scrub, because records of damage may have been lost with the journal, and a rebuild
+      // reads only manifests.
       new ScrubScheduler(context).startNow(ended.region());
     }
     new RestoreDecider(context).compared(ended);
   }
 
-  /** Whether the operation is a rebuild that has already compared all snapshots with ids up to {@code last}. */
+  /**
+   * Whether the operation is a rebuild that has already compared all snapshots with ids up to
+   * {@code last}.
+   */
   private static boolean continues(Operation operation, Optional<SnapshotId> last) {
     return operation.kind() instanceof Operation.Rebuild rebuild
         && last.filter(rebuild.tally()::isNew).isEmpty();
@@ -102,11 +112,12 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether the region's store has snapshots that the journal does not know, and that a rebuild can add only once their keys are usable again.
+   * Whether the region's store has snapshots that the journal does not know, and that a rebuild can
+   * add only once their keys are usable again.
    */
   private boolean awaitsKey(RegionId region) {
-    return UnknownStore.isIn(state(), region)
-        && !UnreadSnapshots.of(state(), region).keys().isEmpty();
+    return PreexistingSnapshotsMarker.isIn(state(), region)
+        && !UnreadableSnapshotsMarker.of(state(), region).keys().isEmpty();
   }
 
   private static String words(Operation.Rebuild rebuild) {

@@ -9,12 +9,12 @@ import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.scrub.ScrubScheduler;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CatalogChange;
-import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.HubRouting;
-import io.sealift.coordinator.rules.JoinRules;
-import io.sealift.coordinator.rules.JoinedMachineKeys;
-import io.sealift.coordinator.rules.RegionRemoval;
-import io.sealift.coordinator.rules.RegionRules;
+import io.sealift.coordinator.rules.JoinTokenValidator;
+import io.sealift.coordinator.rules.JoinedMachineAccessKeys;
+import io.sealift.coordinator.rules.RegionRemovalCheck;
+import io.sealift.coordinator.rules.RegionSettingsValidator;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Entity;
@@ -25,11 +25,12 @@ import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionKey;
-import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.RegionTraffic;
@@ -37,8 +38,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -60,17 +60,18 @@ public record RegionDecider(DecisionContext context) implements Decider {
           RegionStore.KIND,
           KeyRingRecord.KIND,
           Scrub.KIND,
-          UnknownStore.KIND,
-          UnreadSnapshots.KIND,
+          PreexistingSnapshotsMarker.KIND,
+          UnreadableSnapshotsMarker.KIND,
           JoinTokens.KIND,
           RegionSettings.KIND,
-          RegionRate.KIND,
+          RegionRateLimit.KIND,
           RegionTraffic.KIND,
           RegionAbsence.KIND,
           SuspendedRight.SuspendedRegion.PREFIX);
 
   /**
-   * Reconciles the journal with the regions that this coordinator knows locally: adds new configured regions, and removes a region again if the journal has lost its removal.
+   * Reconciles the journal with the regions that this coordinator knows locally: adds new
+   * configured regions, and removes a region again if the journal has lost its removal.
    */
   public void reconcile() {
     for (Region known : policy().knownRegions()) {
@@ -90,7 +91,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
    *
    * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code UNKNOWN_REGION}, with {@code
    *     INVALID} for bad settings, {@code AGENT_RUNS} if the machine to replace still runs, or
-   *     {@code CONFLICT} if {@link RegionRemoval} forbids the loss
+   *     {@code CONFLICT} if {@link RegionRemovalCheck} forbids the loss
    */
   public String decide(AccountId caller, RegionCommand command) {
     new AccountResources(state(), caller).requireAdministrator();
@@ -105,24 +106,29 @@ public record RegionDecider(DecisionContext context) implements Decider {
       return replace(caller, replace);
     }
     if (command instanceof RegionCommand.RemoveRegion remove) {
-      RegionId region = FieldRules.region("region", remove.region(), state().regions());
-      new RegionRemoval(state(), region).requireAllowed(remove.force());
+      RegionId region = RequestFieldValidator.region("region", remove.region(), state().regions());
+      new RegionRemovalCheck(state(), region).requireAllowed(remove.force());
       remove(Region.active(state(), region).orElseThrow());
       return region.value();
     }
     RegionCommand.SetRegions set = (RegionCommand.SetRegions) command;
     set.regions()
         .forEach(
-            name -> change(FieldRules.region("region", name, state().regions()), set.change()));
+            name ->
+                change(
+                    RequestFieldValidator.region("region", name, state().regions()), set.change()));
     HubRouting.requireShortRoutes(state());
     return String.join(",", set.regions());
   }
 
   /**
-   * Prepares a region for a new machine. Like a new region, it then accepts the first store and key ring that an agent reports. It keeps its old key ring if the new machine restores that from a backup.
+   * Prepares a region for a new machine. Like a new region, it then accepts the first store and key
+   * ring that an agent reports. It keeps its old key ring if the new machine restores that from a
+   * backup.
    */
   private String replace(AccountId caller, RegionCommand.ReplaceMachine command) {
-    RegionId region = FieldRules.region("region", command.region().value(), state().regions());
+    RegionId region =
+        RequestFieldValidator.region("region", command.region().value(), state().regions());
     Region record = Region.active(state(), region).orElseThrow();
     if (roster().mayHaveAgent(region, engineTime())) {
       throw new RefusedException(RefusalReason.AGENT_RUNS, "region", region);
@@ -132,9 +138,10 @@ public record RegionDecider(DecisionContext context) implements Decider {
     if (record.replacedAt().isPresent()
         && RegionStore.of(state(), region).isEmpty()
         && (keepsRing || ring.isEmpty())) {
-      // An earlier request has already written off the old machine's data. Revoke access again anyway, because the last join token may have been stolen and used.
+      // An earlier request has already written off the old machine's data. Revoke access again
+      // anyway, because the last join token may have been stolen and used.
       endAccess(record, command);
-      return new RegionDataLoss(context)
+      return new DataLossRecorder(context)
           .report(
               caller,
               region,
@@ -142,17 +149,17 @@ public record RegionDecider(DecisionContext context) implements Decider {
               "region %s still waits for its new machine".formatted(region));
     }
     if (!command.force()) {
-      new RegionRemoval(state(), region).requireOtherCopies();
+      new RegionRemovalCheck(state(), region).requireOtherCopies();
     }
     String operation =
         keepsRing
             ? new StoreDecider(context)
                 .giveUp(caller, region, "keeps its key ring, and gave up its store")
             : new KeyRingReplacement(context).giveUp(caller, region, Operation.Effect.ADD, true);
-    Stream.of(RegionStore.KIND, UnknownStore.KIND, UnreadSnapshots.KIND)
+    Stream.of(RegionStore.KIND, PreexistingSnapshotsMarker.KIND, UnreadableSnapshotsMarker.KIND)
         .forEach(kind -> changes().remove(kind + region));
     Operation losses = state().operation(new CopyJobId(operation)).orElseThrow();
-    changes().put(losses.withKind(RegionDataLoss.withCommandsOf(hostsIn(region), losses.kind())));
+    changes().put(losses.withKind(DataLossRecorder.withCommandsOf(hostsIn(region), losses.kind())));
     endAccess(record, command);
     return operation;
   }
@@ -169,7 +176,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
    * A host that still works reports again within an hour.
    */
   private void forgetMachines(RegionId region) {
-    JoinedMachineKeys keys = new JoinedMachineKeys(state(), region);
+    JoinedMachineAccessKeys keys = new JoinedMachineAccessKeys(state(), region);
     keys.ids().forEach(id -> new RevocationLog(context).accessKey(id, true));
     apply(keys.disable());
     hostsIn(region).forEach(host -> changes().remove(host.key()));
@@ -183,7 +190,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
   private void change(RegionId region, RegionChange change) {
     Changes.Savepoint before = changes().savepoint();
     new ScrubScheduler(context).set(region, change);
-    RegionSettings settings = RegionRules.changed(state(), region, change);
+    RegionSettings settings = RegionSettingsValidator.changed(state(), region, change);
     if (!settings.equals(RegionSettings.of(state(), region))) {
       changes().put(settings);
     }
@@ -195,15 +202,16 @@ public record RegionDecider(DecisionContext context) implements Decider {
   /**
    * Creates or uses a join token, and returns its region.
    *
-   * @throws RefusedException if {@link JoinRules} refuses the command
+   * @throws RefusedException if {@link JoinTokenValidator} refuses the command
    */
   public String decide(AccountId caller, JoinTokenCommand command) {
     if (command instanceof JoinTokenCommand.CreateJoinToken create) {
-      JoinTokens tokens = JoinRules.createToken(state(), caller, create, now());
+      JoinTokens tokens = JoinTokenValidator.createToken(state(), caller, create, now());
       changes().put(tokens);
       return tokens.region().value();
     }
-    CatalogChange use = JoinRules.useToken(state(), (JoinTokenCommand.UseJoinToken) command, now());
+    CatalogChange use =
+        JoinTokenValidator.useToken(state(), (JoinTokenCommand.UseJoinToken) command, now());
     if (!use.put().isEmpty()) {
       apply(use);
       tell("joined", new RegionId(use.subject()));
@@ -245,7 +253,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
       changes().remove(KeyProfile.KIND + key.description().keyId());
       changes().remove(key.key());
     }
-    new RegionRemoval(state(), region)
+    new RegionRemovalCheck(state(), region)
         .rulesNaming()
         .forEach(
             named -> changes().put(named.with(named.rule().map(rule -> rule.without(region)))));
@@ -260,7 +268,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
 
   private void endWork(RegionId region) {
     String reason = "region %s was removed".formatted(region);
-    for (TargetCopy target : new RegionRemoval(state(), region).openTargets()) {
+    for (TargetCopy target : new RegionRemovalCheck(state(), region).openTargets()) {
       if (target.region().equals(region)) {
         lifecycle().failNow(target, FailureCode.REGION_REMOVED, reason);
       } else {

@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.key.KeyCommands;
+import io.sealift.coordinator.decision.key.KeyChangePlanner;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
@@ -68,7 +68,10 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     }
   }
 
-  /** Resumes the region's targets if this finished rebuild was the comparison that the region awaited after a restore. */
+  /**
+   * Resumes the region's targets if this finished rebuild was the comparison that the region
+   * awaited after a restore.
+   */
   void compared(Operation rebuild) {
     RegionId region = rebuild.region();
     if (Restore.awaitsComparison(state(), region)) {
@@ -88,7 +91,9 @@ public record RestoreDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Confirms a restore: reactivates all suspended access keys, shares and regions, except those that the command lists. Returns the time of the restore. If no restore awaits confirmation, it changes nothing and returns the current time.
+   * Confirms a restore: reactivates all suspended access keys, shares and regions, except those
+   * that the command lists. Returns the time of the restore. If no restore awaits confirmation, it
+   * changes nothing and returns the current time.
    *
    * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if an
    *     excepted right is unknown, or with {@code CONFLICT} if a repetition excepts a right that is
@@ -98,7 +103,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     new AccountResources(state(), caller).requireAdministrator();
     Optional<Instant> since = UnconfirmedImageName.waitingSince(state());
     if (since.isEmpty()) {
-      command.except().forEach(new WithdrawnRights(state())::require);
+      command.except().forEach(new RevokedRightsValidator(state())::require);
       return now().toString();
     }
     List<SuspendedRight> rights = SuspendedRight.all(state());
@@ -149,21 +154,24 @@ public record RestoreDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Refuses the confirmation of a restore if {@code except} lists an access key, share or region that is neither suspended nor already revoked.
+   * Refuses the confirmation of a restore if {@code except} lists an access key, share or region
+   * that is neither suspended nor already revoked.
    */
   private void requireKnown(List<String> except, List<SuspendedRight> rights) {
     Set<String> unknown = new TreeSet<>(except);
     rights.forEach(right -> unknown.remove(right.name()));
     for (Revocations list : Revocations.all(state())) {
       for (Revocations.Entry proved : list.recovered(state()).toList()) {
-        // The administrator has listed a right that a site reported as revoked. Record a new revocation, so that it holds even if the site's report turns out to be outdated.
+        // The administrator has listed a right that a site reported as revoked. Record a new
+        // revocation, so that it holds even if the site's report turns out to be outdated.
         if (unknown.remove(proved.recovery().orElseThrow().subject())) {
           new RevocationLog(context).renew(list.name(), proved);
         }
       }
     }
-    // Accept rights that are already revoked. An earlier confirmation of only the regions may have removed a region together with its access keys.
-    unknown.removeIf(new WithdrawnRights(state())::isWithdrawn);
+    // Accept rights that are already revoked. An earlier confirmation of only the regions may have
+    // removed a region together with its access keys.
+    unknown.removeIf(new RevokedRightsValidator(state())::isWithdrawn);
     if (!unknown.isEmpty()) {
       throw RefusedException.notFound(
           "except",
@@ -192,7 +200,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     if (Restore.isUnconfirmed(state())) {
       return;
     }
-    Instant earliest = now().plus(Duration.ofDays(KeyCommands.LEAST_DELETION_DAYS));
+    Instant earliest = now().plus(Duration.ofDays(KeyChangePlanner.LEAST_DELETION_DAYS));
     for (RegionKey key : List.copyOf(state().references().keysIn(region))) {
       if (!key.isDestroyed() && !state().work().isChanging(key.description().keyId())) {
         changes().putIfChanged(key.described(key.description().notDeletedBefore(earliest)));

@@ -1,24 +1,24 @@
 package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.key.KeyComparison;
+import io.sealift.coordinator.decision.key.KeyRingReconciler;
 import io.sealift.coordinator.decision.key.MissingKeyTracker;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnconfirmedImageName;
-import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.ReportMessage.ManifestPage;
 import io.sealift.protocol.message.UntrustedText;
@@ -30,9 +30,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reconciles the journal with one page of an agent's listing of its store, during a rebuild. Finished targets become available, unknown
- * snapshots with a trusted entry are added, and missing ones are lost. No file is deleted. Confined
- * to the engine's thread.
+ * Reconciles the journal with one page of an agent's listing of its store, during a rebuild.
+ * Finished targets become available, unknown snapshots with a trusted entry are added, and missing
+ * ones are lost. No file is deleted. Confined to the engine's thread.
  */
 final class StoreComparison implements Decider {
   private final DecisionContext context;
@@ -73,12 +73,13 @@ final class StoreComparison implements Decider {
   }
 
   void page(ManifestPage page) {
-    // Create the accounts that own these keys only if the administrator trusts the region (--adopt all), because nothing signs the keys.
+    // Create the accounts that own these keys only if the administrator trusts the region (--adopt
+    // all), because nothing signs the keys.
     page.keys().stream()
         .filter(key -> trust.adoptsAll() && key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
         .forEach(additions::account);
-    tally = new KeyComparison(changes()).page(tally, page);
+    tally = new KeyRingReconciler(changes()).page(tally, page);
     Map<SnapshotId, Runnable> inOrder = new TreeMap<>();
     page.snapshots().forEach(found -> inOrder.put(found.snapshotId(), () -> found(found)));
     page.problems()
@@ -102,15 +103,16 @@ final class StoreComparison implements Decider {
     if (Restore.awaitsComparison(state(), operation.region())) {
       endPartlyFinished();
     }
-    if (UnknownStore.isIn(state(), operation.region())) {
-      // Keep the store marked as unknown while it has unsigned snapshots that an administrator may still accept, so that their version numbers are not reused.
+    if (PreexistingSnapshotsMarker.isIn(state(), operation.region())) {
+      // Keep the store marked as unknown while it has unsigned snapshots that an administrator may
+      // still accept, so that their version numbers are not reused.
       if (trust.foundUnsigned()) {
         tally =
             tally.withLine(
                 "the store stays unknown, and rules copy nothing to it: adopt its unsigned"
                     + " snapshots, or move them out of the store and rebuild again");
       } else {
-        changes().remove(UnknownStore.KIND + operation.region());
+        changes().remove(PreexistingSnapshotsMarker.KIND + operation.region());
       }
     }
     int count = tally.lost().count();
@@ -119,7 +121,8 @@ final class StoreComparison implements Decider {
       Optional<Snapshot> lost = state().snapshot(id).filter(snapshot -> !wasRepaired(snapshot));
       if (lost.isPresent()) {
         boolean mayBeUnread =
-            UnreadSnapshots.of(state(), operation.region()).need(lost.get().keyReference());
+            UnreadableSnapshotsMarker.of(state(), operation.region())
+                .need(lost.get().keyReference());
         tally =
             tally.withLine(
                 words(lost.get())
@@ -165,7 +168,7 @@ final class StoreComparison implements Decider {
     }
   }
 
-  private void found(FoundSnapshot found) {
+  private void found(DiscoveredSnapshot found) {
     SnapshotId id = found.snapshotId();
     Optional<Snapshot> known = state().snapshot(id);
     if (known.filter(snapshot -> !isHere(snapshot)).isPresent()) {
@@ -197,7 +200,8 @@ final class StoreComparison implements Decider {
     } else {
       tally = tally.countKnown();
       if (Restore.awaitsComparison(state(), operation.region())) {
-        // Tell agents that the snapshot's images are valid again: an image may have been deleted after the backup, and agents remember that.
+        // Tell agents that the snapshot's images are valid again: an image may have been deleted
+        // after the backup, and agents remember that.
         state()
             .images()
             .usingSnapshot(id)
@@ -229,7 +233,7 @@ final class StoreComparison implements Decider {
   }
 
   /** Completes a snapshot that was unfinished in the backup, from its manifest in the store. */
-  private void finish(Snapshot snapshot, FoundSnapshot found) {
+  private void finish(Snapshot snapshot, DiscoveredSnapshot found) {
     TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
     changes().put(snapshot.prepared(found.prepared()));
     if (!lifecycle().committed(target, List.of(found.committed()))) {
@@ -275,17 +279,21 @@ final class StoreComparison implements Decider {
                 + operation.region()
             : "";
     tally = tally.countLeftAlone(problem.snapshotId(), reason + advice);
-    // Plan another rebuild only if the snapshot's key is unusable now. With a usable key, that rebuild would start at once and fail in the same way.
+    // Plan another rebuild only if the snapshot's key is unusable now. With a usable key, that
+    // rebuild would start at once and fail in the same way.
     problem
         .keyId()
         .filter(key -> !RebuildScheduler.isUsable(state(), key))
         .ifPresent(
             key ->
-                changes().putIfChanged(UnreadSnapshots.of(state(), operation.region()).with(key)));
+                changes()
+                    .putIfChanged(
+                        UnreadableSnapshotsMarker.of(state(), operation.region()).with(key)));
   }
 
   private void lose(Snapshot snapshot) {
-    // Keep a missing damaged snapshot as damaged, because lost ones get no automatic repair. After a restore, mark it as lost, because its owner may have deleted it.
+    // Keep a missing damaged snapshot as damaged, because lost ones get no automatic repair. After
+    // a restore, mark it as lost, because its owner may have deleted it.
     boolean awaitsRepair =
         snapshot.status() == Snapshot.Status.DAMAGED
             && !Restore.awaitsComparison(state(), snapshot.region());
@@ -310,7 +318,8 @@ final class StoreComparison implements Decider {
   }
 
   /**
-   * Returns the snapshots that this one has replaced or was replaced by in a repair. They share its content, region and job id.
+   * Returns the snapshots that this one has replaced or was replaced by in a repair. They share its
+   * content, region and job id.
    */
   private Stream<Snapshot> inSamePlace(Snapshot snapshot) {
     return state()
@@ -335,12 +344,13 @@ final class StoreComparison implements Decider {
 
   private void giveUp(
       TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
-    new InterruptedTargets(context).end(target, missing, code, reason);
+    new InterruptedTargetCleanup(context).end(target, missing, code, reason);
     tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
   }
 
   /**
-   * Fails the targets with manifests for only some disks. Committing targets are exempt, because the journal has the segment records needed to write their remaining manifests.
+   * Fails the targets with manifests for only some disks. Committing targets are exempt, because
+   * the journal has the segment records needed to write their remaining manifests.
    */
   private void endPartlyFinished() {
     for (TargetCopy target : state().references().targetsIn(operation.region()).toList()) {
@@ -364,9 +374,7 @@ final class StoreComparison implements Decider {
     return snapshot.region().equals(operation.region());
   }
 
-  /**
-   * Whether the snapshot's target was still unfinished in a restored backup.
-   */
+  /** Whether the snapshot's target was still unfinished in a restored backup. */
   private boolean isInterrupted(Snapshot snapshot) {
     return snapshot.status() == Snapshot.Status.CREATING
         && Restore.awaitsComparison(state(), snapshot.region());

@@ -19,14 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which store belongs to a region: the first one that an agent reports at startup. Agents with another
- * store do not start.
+ * Decides which store belongs to a region: the first one that an agent reports at startup. Agents
+ * with another store do not start.
  */
 public record StoreDecider(DecisionContext context) implements Decider {
   public boolean accepts(AgentRegistered agent) {
     Optional<RegionStore> known = RegionStore.of(state(), agent.region());
     if (known.isEmpty()) {
-      // No store is recorded, so the journal was lost while the agent kept running. Treat the agent's store as the region's first.
+      // No store is recorded, so the journal was lost while the agent kept running. Treat the
+      // agent's store as the region's first.
       return accept(agent.region(), agent.store());
     }
     boolean same = known.get().storeId().equals(agent.store().storeId());
@@ -36,7 +37,10 @@ public record StoreDecider(DecisionContext context) implements Decider {
     return same;
   }
 
-  /** Handles a starting agent's report of the store that it has found, if any. Confirms that store, or records that the region's store is missing. */
+  /**
+   * Handles a starting agent's report of the store that it has found, if any. Confirms that store,
+   * or records that the region's store is missing.
+   */
   public void offered(StoreOffered offer) {
     roster().left(offer.name());
     Optional<RegionStore> known = RegionStore.of(state(), offer.region());
@@ -54,7 +58,8 @@ public record StoreDecider(DecisionContext context) implements Decider {
 
   /**
    * Accepts the first store of a region. A store of another cluster is refused, unless the journal
-   * has no snapshots. In that case the journal may have been lost and recreated, so the cluster adopts the cluster id found in the store.
+   * has no snapshots. In that case the journal may have been lost and recreated, so the cluster
+   * adopts the cluster id found in the store.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
     Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
@@ -78,8 +83,8 @@ public record StoreDecider(DecisionContext context) implements Decider {
 
   /**
    * Gives a region another store after its own was lost. The images and snapshots of the lost store
-   * are marked as lost. A rebuild makes them available again if that store is found. Returns the
-   * id of the operation that lists the lost images.
+   * are marked as lost. A rebuild makes them available again if that store is found. Returns the id
+   * of the operation that lists the lost images.
    *
    * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the
    *     store is not missing or the agents have found no other one
@@ -95,8 +100,8 @@ public record StoreDecider(DecisionContext context) implements Decider {
 
   /** Marks all images of the region as lost, and returns the operation that lists them. */
   String giveUp(AccountId account, RegionId region, String result) {
-    RegionDataLoss loss = new RegionDataLoss(context);
-    RegionDataLoss.LostImages losses =
+    DataLossRecorder loss = new DataLossRecorder(context);
+    DataLossRecorder.LostImages losses =
         loss.lose(region, snapshot -> true, FailureCode.STORE_FAILED, "the store");
     return loss.report(
         account,

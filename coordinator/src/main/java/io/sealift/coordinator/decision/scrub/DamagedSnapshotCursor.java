@@ -12,7 +12,9 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through a region's damaged snapshots in round-robin order, a few with each call. So an iteration of the engine's loop stays short even when a whole store is damaged. Confined to the engine's thread.
+ * Goes through a region's damaged snapshots in round-robin order, a few with each call. So an
+ * iteration of the engine's loop stays short even when a whole store is damaged. Confined to the
+ * engine's thread.
  */
 public final class DamagedSnapshotCursor {
   private static final int AT_ONCE = 20;

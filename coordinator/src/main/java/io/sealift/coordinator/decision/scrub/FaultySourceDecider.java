@@ -1,9 +1,9 @@
 package io.sealift.coordinator.decision.scrub;
 
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.lifecycle.CommitBatch;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
 import io.sealift.coordinator.decision.lifecycle.SourceFailover;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.DigestMismatch;
@@ -16,7 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Handles reports from a copy or a client that a region has sent corrupt data: has the source checked, and switches the copy to another source. */
+/**
+ * Handles reports from a copy or a client that a region has sent corrupt data: has the source
+ * checked, and switches the copy to another source.
+ */
 public record FaultySourceDecider(DecisionContext context) implements Decider {
   /**
    * The most mismatch reports for each snapshot and account, because an account can create any
@@ -25,7 +28,9 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   static final int MAX_REPORTS = 1_000;
 
   /**
-   * The minimum number of tries before a task that fails with {@code NEEDS_UPGRADE} switches to another source. The number grows with each switch, because switching is useless if the target's own agent is outdated.
+   * The minimum number of tries before a task that fails with {@code NEEDS_UPGRADE} switches to
+   * another source. The number grows with each switch, because switching is useless if the target's
+   * own agent is outdated.
    */
   private static final int FEWEST_TRIES = 4;
 
@@ -60,8 +65,9 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Switches to another source after a task has repeatedly failed with {@code NEEDS_UPGRADE}, so that a source cannot block a copy by claiming to run a newer release. The old source is not marked as faulty. Returns whether the source has
-   * changed.
+   * Switches to another source after a task has repeatedly failed with {@code NEEDS_UPGRADE}, so
+   * that a source cannot block a copy by claiming to run a newer release. The old source is not
+   * marked as faulty. Returns whether the source has changed.
    */
   public boolean tryNextSource(CopyTask task) {
     Optional<TargetCopy> target =
@@ -81,7 +87,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
     List<SnapshotId> disks =
         task.work() instanceof CopyTask.Segment work
             ? List.of(work.snapshotId())
-            : CommitBatch.of(state(), target);
+            : SnapshotCommitBatch.of(state(), target);
     return disks.stream()
         .flatMap(id -> state().snapshot(id).flatMap(Snapshot::source).stream())
         .flatMap(source -> state().snapshot(source.snapshotId()).stream())
@@ -100,8 +106,11 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
         .orElse("snapshot " + source.snapshotId());
   }
 
-  /** Records a client's report that a snapshot's data does not match its digest, and has the snapshot checked. The API has checked that the access key may read the snapshot. */
-  public String reported(AccountId account, HealthCommand.ReportMismatch report) {
+  /**
+   * Records a client's report that a snapshot's data does not match its digest, and has the
+   * snapshot checked. The API has checked that the access key may read the snapshot.
+   */
+  public String reported(AccountId account, SnapshotRepairCommand.ReportMismatch report) {
     DigestMismatch.Reporter reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
     state()
         .snapshot(report.snapshotId())
@@ -126,7 +135,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
     changes().put(new DigestMismatch(source.snapshotId(), reporter, now()));
   }
 
-  private SnapshotChecks checks() {
-    return new SnapshotChecks(context);
+  private IntegrityCheckDecider checks() {
+    return new IntegrityCheckDecider(context);
   }
 }

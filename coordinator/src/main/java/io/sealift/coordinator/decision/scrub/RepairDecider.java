@@ -1,13 +1,13 @@
 package io.sealift.coordinator.decision.scrub;
 
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.decision.lifecycle.TargetRights;
+import io.sealift.coordinator.decision.lifecycle.TargetPermissionChecker;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
@@ -54,7 +54,10 @@ public record RepairDecider(DecisionContext context) implements Decider {
     }
   }
 
-  /** Whether a repair from this source may start now. After a failed repair, an untried source may be used at once, but an already tried source only after a backoff. */
+  /**
+   * Whether a repair from this source may start now. After a failed repair, an untried source may
+   * be used at once, but an already tried source only after a backoff.
+   */
   private boolean isDue(Snapshot broken, Snapshot source) {
     Optional<Repair> repair = Repair.of(state(), broken.snapshotId());
     Optional<CopyJob> last = repair.flatMap(tried -> state().job(tried.jobId()));
@@ -78,16 +81,18 @@ public record RepairDecider(DecisionContext context) implements Decider {
    * @throws RefusedException if the image or region is unknown, or with {@code CONFLICT} if the
    *     image is neither damaged nor lost, its store or key is unusable, or no source exists
    */
-  public String requested(AccountId account, HealthCommand.RepairImage request) {
+  public String requested(AccountId account, SnapshotRepairCommand.RepairImage request) {
     Image image =
         new AccountResources(state(), account)
             .requireImage(Optional.empty(), request.imageId().value());
     Optional<RegionId> from =
-        request.from().map(region -> FieldRules.region("from", region, state().regions()));
+        request
+            .from()
+            .map(region -> RequestFieldValidator.region("from", region, state().regions()));
     if (image.status() != ImageStatus.DAMAGED && image.status() != ImageStatus.LOST) {
       throw refusal(image, "it is neither damaged nor lost");
     }
-    if (!SnapshotChecks.mayRun(state(), image.region())) {
+    if (!IntegrityCheckDecider.mayRun(state(), image.region())) {
       throw refusal(
           image,
           "the store of region %s is missing, or not yet compared after a restore"
@@ -118,7 +123,7 @@ public record RepairDecider(DecisionContext context) implements Decider {
           .ifPresent(lifecycle()::resume);
       return same.get().jobId();
     }
-    Optional<TargetRights.MissingRight> loss = keyLoss(broken);
+    Optional<TargetPermissionChecker.MissingRight> loss = keyLoss(broken);
     if (loss.isPresent()) {
       throw refusal(image, loss.get().reason());
     }
@@ -147,7 +152,7 @@ public record RepairDecider(DecisionContext context) implements Decider {
         "imageId", "cannot repair image %s: %s".formatted(image.imageId(), reason));
   }
 
-  private Optional<TargetRights.MissingRight> keyLoss(Snapshot broken) {
+  private Optional<TargetPermissionChecker.MissingRight> keyLoss(Snapshot broken) {
     KeyReference key = broken.keyReference();
     return rights()
         .ofKey(broken.account(), key)
@@ -158,17 +163,18 @@ public record RepairDecider(DecisionContext context) implements Decider {
                     .filter(known -> !known.missingVersions().isEmpty())
                     .map(
                         known ->
-                            new TargetRights.MissingRight(
+                            new TargetPermissionChecker.MissingRight(
                                 FailureCode.KEY_NOT_FOUND,
                                 "the key ring of region %s is outdated"
                                     .formatted(broken.region()))));
   }
 
   /**
-   * Returns the possible sources for a repair, best first: the healthy copies that the region trusts. If there are none, returns the copies that
-   * it has reported as faulty and, for a damaged snapshot, the damaged copies, because their damage
-   * is probably in other blocks. The order prefers a region with agents, then a working link, then
-   * the least recently tried copy, then the same region.
+   * Returns the possible sources for a repair, best first: the healthy copies that the region
+   * trusts. If there are none, returns the copies that it has reported as faulty and, for a damaged
+   * snapshot, the damaged copies, because their damage is probably in other blocks. The order
+   * prefers a region with agents, then a working link, then the least recently tried copy, then the
+   * same region.
    */
   private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
     DigestMismatch.Reporter reporter =
@@ -199,9 +205,10 @@ public record RepairDecider(DecisionContext context) implements Decider {
         .filter(
             source ->
                 state().regions().contains(source.region())
-                    && SnapshotChecks.mayRun(state(), source.region()))
+                    && IntegrityCheckDecider.mayRun(state(), source.region()))
         .filter(
-            source -> source.prepared().isPresent() && SnapshotChecks.isReadable(state(), source))
+            source ->
+                source.prepared().isPresent() && IntegrityCheckDecider.isReadable(state(), source))
         .limit(MAX_CANDIDATES);
   }
 

@@ -10,7 +10,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.RegionChange;
 import io.sealift.protocol.message.CommittedSnapshot;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,12 +18,18 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Schedules each region's scrub as a sequence of short check tasks, called steps. A region runs one step at a time. */
+/**
+ * Schedules each region's scrub as a sequence of short check tasks, called steps. A region runs one
+ * step at a time.
+ */
 public record ScrubScheduler(DecisionContext context) implements Decider {
   private static final long MIN_BYTES_PER_SECOND = 1 << 20;
   private static final Duration MAX_EVERY = Duration.ofDays(366);
 
-  /** The intended duration of one scrub task, in seconds. A change of the scrub's rate takes effect with the next task. */
+  /**
+   * The intended duration of one scrub task, in seconds. A change of the scrub's rate takes effect
+   * with the next task.
+   */
   private static final int STEP_SECONDS = 10;
 
   /** The scrub is this many times slower while copies use the region. It never stops for them. */
@@ -72,7 +78,10 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
     }
   }
 
-  /** Starts a new scrub of all the region's snapshots, unless the scrub is off or the region is empty. */
+  /**
+   * Starts a new scrub of all the region's snapshots, unless the scrub is off or the region is
+   * empty.
+   */
   public void startNow(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
     if (scrub.everySeconds() <= 0) {
@@ -87,7 +96,8 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether the next scrub pass is due. Timestamps in the future, left by a wrong clock, do not delay the scrub.
+   * Whether the next scrub pass is due. Timestamps in the future, left by a wrong clock, do not
+   * delay the scrub.
    */
   private boolean isDue(Scrub scrub, Instant due) {
     Instant recent = now().minusSeconds(scrub.everySeconds());
@@ -106,7 +116,8 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the next snapshot to check. Skips snapshots that were created after this scrub pass began, unless their creation time is in the future because of a wrong clock.
+   * Returns the next snapshot to check. Skips snapshots that were created after this scrub pass
+   * began, unless their creation time is in the future because of a wrong clock.
    */
   private Optional<Snapshot> next(RegionId region, Scrub.Pass pass, Scrub.Position position) {
     Optional<Snapshot> found = state().health().at(region, position);
@@ -122,7 +133,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
 
   private void step(Scrub scrub, Scrub.Pass from) {
     long rate = rate(scrub);
-    List<SnapshotCheck> checks = new ArrayList<>();
+    List<SnapshotVerificationRange> checks = new ArrayList<>();
     Scrub.Position next = from.next();
     long bytes = 0;
     int segments = 0;
@@ -137,7 +148,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
       }
       Snapshot snapshot = found.get();
       int end = snapshot.geometry().segmentCount();
-      if (!SnapshotChecks.isReadable(state(), snapshot)) {
+      if (!IntegrityCheckDecider.isReadable(state(), snapshot)) {
         skipped++;
       } else if (snapshot.damage().isPresent()) {
         // A damaged snapshot is checked in one step, because only a check of all its files can
@@ -157,7 +168,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
           segment = data.nextSetBit(segment + 1);
         }
         end = segment < 0 ? end : segment;
-        checks.add(SnapshotCheck.of(committed, snapshot.digest(), first, end));
+        checks.add(SnapshotVerificationRange.of(committed, snapshot.digest(), first, end));
       }
       next = Scrub.Position.of(snapshot, end);
     }
@@ -165,7 +176,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
     if (!checks.isEmpty()) {
       lifecycle()
           .startTask(
-              new TargetId(SnapshotCheck.SCRUB, scrub.region()),
+              new TargetId(SnapshotVerificationRange.SCRUB, scrub.region()),
               new CopyTask.Check(checks, Optional.of(rate), Optional.of(reached)));
     } else {
       changes().put(skipped == SKIPPED_PER_STEP ? scrub.at(reached) : scrub.ended(reached, now()));
@@ -178,7 +189,10 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
         : scrub.bytesPerSecond();
   }
 
-  /** Saves the scrub's progress after one of its check tasks has ended, unless the scrub was turned off meanwhile. */
+  /**
+   * Saves the scrub's progress after one of its check tasks has ended, unless the scrub was turned
+   * off meanwhile.
+   */
   void stepEnded(RegionId region, Scrub.Pass reached) {
     Scrub scrub = Scrub.of(state(), region);
     if (scrub.pass().filter(pass -> pass.startedAt().equals(reached.startedAt())).isPresent()) {

@@ -2,15 +2,15 @@ package io.sealift.coordinator.decision.version;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.FollowApi.HostRemoval;
-import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.HostReportApi.HostRemoval;
+import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TextSanitizer;
 import java.util.List;
@@ -25,8 +25,8 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
   private static final int MOST_HOSTS = 200;
 
   /**
-   * The maximum total size of an account's host reports in one region: about 2,500 reports without errors.
-   * The reports are part of the backup, and a branch site accepts only backups up to 4 MiB.
+   * The maximum total size of an account's host reports in one region: about 2,500 reports without
+   * errors. The reports are part of the backup, and a branch site accepts only backups up to 4 MiB.
    */
   private static final int MOST_BYTES = 512 << 10;
 
@@ -34,7 +34,8 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
 
   String note(HostReport report) {
     ImageNameId nameId = ImageReference.require(state(), account, report.image()).named().id();
-    RegionId region = FieldRules.region("region", report.region().value(), state().regions());
+    RegionId region =
+        RequestFieldValidator.region("region", report.region().value(), state().regions());
     if (report.image().length() > MOST_IMAGE_CHARACTERS) {
       throw RefusedException.invalid("image", "must be a name without a version");
     }

@@ -6,22 +6,22 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
 import io.sealift.coordinator.decision.lifecycle.SourceFailover;
 import io.sealift.coordinator.rules.AwaitedRegions;
-import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.rules.ReplicationPlanner.Present;
 import io.sealift.coordinator.rules.ReplicationPlanner.ReadyToStart;
 import io.sealift.coordinator.rules.ReplicationPlanner.ReplicaStatus;
 import io.sealift.coordinator.rules.ReplicationPlanner.Running;
-import io.sealift.coordinator.rules.ReplicationRetryRules;
+import io.sealift.coordinator.rules.ReplicationRetryPolicy;
 import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -48,7 +48,8 @@ import java.util.Optional;
  */
 public record ReplicationReconciler(DecisionContext context) implements Decider {
   /**
-   * The polling interval for a replication rule that waits for an external condition, such as a running agent or a usable key.
+   * The polling interval for a replication rule that waits for an external condition, such as a
+   * running agent or a usable key.
    */
   public static final Duration PAUSE = Duration.ofSeconds(3);
 
@@ -67,7 +68,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     ReplicationPlanner copies =
         new ReplicationPlanner(
             named, rule, policy().catalog(), this::hasAgent, roster()::isLinkDown, now());
-    ReleaseDecider releases = new ReleaseDecider(context, named);
+    VersionReleaseDecider releases = new VersionReleaseDecider(context, named);
     noteLongAbsences(rule);
     boolean moves = true;
     while (moves) {
@@ -94,7 +95,9 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Records in the journal which regions have been absent for longer than the rule waits, so that a release can proceed without them at once. Otherwise the release would wait for the journal's next periodic timestamp, which can take minutes.
+   * Records in the journal which regions have been absent for longer than the rule waits, so that a
+   * release can proceed without them at once. Otherwise the release would wait for the journal's
+   * next periodic timestamp, which can take minutes.
    */
   private void noteLongAbsences(ReplicationRule rule) {
     AwaitedRegions.of(state(), rule).stream()
@@ -106,7 +109,8 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Starts copying the next wanted version to the region, unless a copy of this name already runs there. Returns whether the region still lacks a wanted version.
+   * Starts copying the next wanted version to the region, unless a copy of this name already runs
+   * there. Returns whether the region still lacks a wanted version.
    */
   private boolean fill(
       ReplicationPlanner copies, List<VersionId> wanted, RegionId region, List<Image> running) {
@@ -130,11 +134,12 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     boolean isBusy = false;
     for (Image image : running) {
       TargetCopy target = state().target(new TargetId(image.jobId(), region)).orElseThrow();
-      // Keep copying a version that is no longer wanted if it is newer than the region's images: a slow region can then use it as the base for the newest version.
+      // Keep copying a version that is no longer wanted if it is newer than the region's images: a
+      // slow region can then use it as the base for the newest version.
       boolean isNeeded =
           wanted.contains(image.version())
               || RetainedVersions.advancesRegion(copies.named(), image)
-              || !HoldRules.needing(state(), image).isEmpty();
+              || !HoldValidator.needing(state(), image).isEmpty();
       if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
         record(image.version(), region, Optional.empty());
         lifecycle().cancel(target);
@@ -149,7 +154,10 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     return lacks;
   }
 
-  /** Switches a rule's copy to another source if its source region is absent. The segments copied so far are kept. */
+  /**
+   * Switches a rule's copy to another source if its source region is absent. The segments copied so
+   * far are kept.
+   */
   private void leaveAbsentSource(ReplicationPlanner copies, Image image, TargetCopy target) {
     if (isOfRule(image)
         && hasAbsentSource(image, target)
@@ -164,7 +172,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
 
   private boolean hasAbsentSource(Image image, TargetCopy target) {
     RegionId source =
-        target.hop().map(SourceOverride::via).orElse(image.source().orElseThrow().region());
+        target.hop().map(CopySourceOverride::via).orElse(image.source().orElseThrow().region());
     return RegionAbsence.of(state(), source).isPresent();
   }
 
@@ -176,7 +184,8 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Whether a copy should be cancelled in favour of another version or source. This is true only for a copy that has stored nothing yet, so no work is lost.
+   * Whether a copy should be cancelled in favour of another version or source. This is true only
+   * for a copy that has stored nothing yet, so no work is lost.
    */
   private boolean isStuck(
       ReplicationPlanner copies, Image image, TargetCopy target, Optional<VersionId> next) {
@@ -219,11 +228,11 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   public Optional<CopyJobId> retry(CopyJob job, Optional<RegionId> only) {
     RegionId region = job.targets().get(0);
     if (only.filter(named -> !named.equals(region)).isPresent()
-        || !ReplicationRetryRules.isWanted(state(), job)) {
+        || !ReplicationRetryPolicy.isWanted(state(), job)) {
       return Optional.empty();
     }
     VersionId version = job.imageVersion().orElseThrow();
-    if (ReplicationRetryRules.isAwaited(state(), version, region)) {
+    if (ReplicationRetryPolicy.isAwaited(state(), version, region)) {
       record(version, region, Optional.empty());
       Optional<Duration> unused = reconcile(version.nameId());
     }

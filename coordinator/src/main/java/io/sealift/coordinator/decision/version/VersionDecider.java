@@ -1,21 +1,21 @@
 package io.sealift.coordinator.decision.version;
 
-import io.sealift.coordinator.command.NameCommand;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
-import io.sealift.coordinator.rules.DeletionRules;
-import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.DeletionValidator;
+import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.ReplicationRules;
-import io.sealift.coordinator.rules.SignatureRules;
+import io.sealift.coordinator.rules.PublisherSignatureValidator;
+import io.sealift.coordinator.rules.ReplicationRuleValidator;
+import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
@@ -46,47 +46,50 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
    *     with {@code NOT_PERMITTED} for another account's image, or with {@code CONFLICT} if the
    *     version's status, a pin or a replication rule forbids it
    */
-  public String decide(NameCommand command) {
-    if (command instanceof NameCommand.Replicate replicate) {
+  public String decide(ImageVersionCommand command) {
+    if (command instanceof ImageVersionCommand.Replicate replicate) {
       return replicate(replicate.change());
-    } else if (command instanceof NameCommand.StopReplication stop) {
+    } else if (command instanceof ImageVersionCommand.StopReplication stop) {
       return stop(own(stop.name()).named());
-    } else if (command instanceof NameCommand.ChangeVersion change) {
+    } else if (command instanceof ImageVersionCommand.ChangeVersion change) {
       return change(change);
-    } else if (command instanceof NameCommand.SignVersion sign) {
+    } else if (command instanceof ImageVersionCommand.SignVersion sign) {
       return sign(sign);
-    } else if (command instanceof NameCommand.ChangeShares shares) {
+    } else if (command instanceof ImageVersionCommand.ChangeShares shares) {
       return new ShareDecider(context).change(account, shares);
-    } else if (command instanceof NameCommand.DropShare drop) {
+    } else if (command instanceof ImageVersionCommand.DropShare drop) {
       return new ShareDecider(context).drop(account, drop.image());
-    } else if (command instanceof NameCommand.ReportHost report) {
+    } else if (command instanceof ImageVersionCommand.ReportHost report) {
       return new HostReportDecider(context, account).note(report.report());
-    } else if (command instanceof NameCommand.RemoveHost remove) {
+    } else if (command instanceof ImageVersionCommand.RemoveHost remove) {
       return new HostReportDecider(context, account).remove(remove.host());
     }
-    return delete((NameCommand.DeleteVersions) command);
+    return delete((ImageVersionCommand.DeleteVersions) command);
   }
 
   private ImageReference own(String text) {
     return ImageReference.requireOwn(state(), account, text);
   }
 
-  private ReleaseDecider releases(ImageVersions named) {
-    return new ReleaseDecider(context, named);
+  private VersionReleaseDecider releases(ImageVersions named) {
+    return new VersionReleaseDecider(context, named);
   }
 
   private String replicate(RuleChange request) {
-    NameRecord wanted = new ReplicationRules(state(), policy().catalog(), account).check(request);
+    ImageNameRecord wanted =
+        new ReplicationRuleValidator(state(), policy().catalog(), account).check(request);
     ImageVersions named = new ImageVersions(state(), wanted.id());
     if (!wanted.rule().equals(named.rule())) {
       changes().put(wanted);
       for (Version version : named.newestFirst().toList()) {
-        // Make a version that is still being imported wait for its release, so that it does not become the latest before the rule's regions have it.
+        // Make a version that is still being imported wait for its release, so that it does not
+        // become the latest before the rule's regions have it.
         Version next =
             version.has(Status.RELEASED) && !named.isFinished(version)
                 ? version.withStatus(Status.WAITING)
                 : version;
-        // Forget failed copies, so that they are retried at once: the changed rule may have fixed their problem.
+        // Forget failed copies, so that they are retried at once: the changed rule may have fixed
+        // their problem.
         for (Version.Copy copy : version.copies()) {
           next = hasFailed(copy) ? next.withCopy(copy.region(), Optional.empty()) : next;
         }
@@ -111,7 +114,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       return named.id().name();
     }
     releases(named).followSignatures();
-    changes().put(NameRecord.of(state(), named.id()).with(Optional.empty()));
+    changes().put(ImageNameRecord.of(state(), named.id()).with(Optional.empty()));
     for (Version version :
         named.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
       Version plain = version.withExpiredAt(Map.of()).withCopies(List.of());
@@ -126,7 +129,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return named.id().name();
   }
 
-  private String sign(NameCommand.SignVersion sign) {
+  private String sign(ImageVersionCommand.SignVersion sign) {
     ImageReference reference = own(sign.image());
     VersionId id = reference.version().id();
     Build build =
@@ -139,14 +142,16 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
                     RefusedException.conflict(FIELD, "the import of %s has failed".formatted(id)));
     ledger()
         .sign(
-            id, new SignatureRules(reference.named()).check(id.statement(build), sign.signature()));
+            id,
+            new PublisherSignatureValidator(reference.named())
+                .check(id.statement(build), sign.signature()));
     return id.nameId().name();
   }
 
   /** Returns the version that the text names, if it was withdrawn and then deleted. */
   private Optional<VersionId> deletedWithdrawn(ImageName name) {
     ImageNameId id = new ImageNameId(account, name.name());
-    return NameRecord.of(state(), id).withdrawn().stream()
+    return ImageNameRecord.of(state(), id).withdrawn().stream()
         .filter(
             entry ->
                 name.version().equals(Optional.of(Integer.toString(entry.number())))
@@ -156,20 +161,22 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
         .filter(version -> name.account().isEmpty() && state().names().images(version).isEmpty());
   }
 
-  private String change(NameCommand.ChangeVersion change) {
+  private String change(ImageVersionCommand.ChangeVersion change) {
     Optional<ImageName> name = ImageName.parse(change.image());
     Optional<VersionId> deleted = name.flatMap(this::deletedWithdrawn);
-    if (deleted.isPresent() && change.action() == NameCommand.VersionAction.RELEASE) {
-      // The version was deleted, so only end its withdrawal. That allows importing the same build again.
+    if (deleted.isPresent() && change.action() == ImageVersionCommand.VersionAction.RELEASE) {
+      // The version was deleted, so only end its withdrawal. That allows importing the same build
+      // again.
       releases(new ImageVersions(state(), deleted.get().nameId()))
           .endWithdrawal(deleted.get().number());
       return deleted.get().toString();
     }
     ImageReference reference = own(change.image());
-    if (reference.number().isEmpty() && change.action() != NameCommand.VersionAction.ROLLBACK) {
+    if (reference.number().isEmpty()
+        && change.action() != ImageVersionCommand.VersionAction.ROLLBACK) {
       throw RefusedException.invalid(FIELD, "name the version: " + reference.numbers());
     }
-    if (change.action() == NameCommand.VersionAction.WITHDRAW
+    if (change.action() == ImageVersionCommand.VersionAction.WITHDRAW
         && change.force()
         && reference.number().equals(Optional.of(0))
         && name.flatMap(ImageName::digest).isPresent()) {
@@ -177,13 +184,14 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       return deleted.orElseGet(() -> withdrawUnknown(reference.named(), digest)).toString();
     }
     Version version = reference.version();
-    ReleaseDecider releases = releases(reference.named());
+    VersionReleaseDecider releases = releases(reference.named());
     switch (change.action()) {
       case ROLLBACK -> releases.rollBack(version, change.force());
       case WITHDRAW -> releases.withdraw(version, change.force());
       case RELEASE -> {
         releases.release(version, change.force());
-        // A manual release marks the version as trusted, even if the access key that imported it was revoked.
+        // A manual release marks the version as trusted, even if the access key that imported it
+        // was revoked.
         Version released = Version.of(state(), version.id());
         released.importer().ifPresent(key -> changes().putIfChanged(released.withTrust(true)));
       }
@@ -194,11 +202,13 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Withdraws a digest that no existing version has, so that a user can repeat a withdrawal that a restore has lost. It is recorded as a deleted, withdrawn version, and covers every combination of boot facts used under this name.
+   * Withdraws a digest that no existing version has, so that a user can repeat a withdrawal that a
+   * restore has lost. It is recorded as a deleted, withdrawn version, and covers every combination
+   * of boot facts used under this name.
    */
   private VersionId withdrawUnknown(ImageVersions named, ImageDigest digest) {
     VersionId id = VersionNumbering.next(state(), named.id());
-    NameRecord record = NameRecord.of(state(), named.id());
+    ImageNameRecord record = ImageNameRecord.of(state(), named.id());
     Stream<Build> builds =
         named
             .newestFirst()
@@ -209,18 +219,20 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     Build plain = new Build(digest, Optional.empty(), Optional.empty(), Optional.empty());
     changes()
         .put(
-            new NameRecord(
+            new ImageNameRecord(
                     named.id(), id.number(), record.rule(), record.withdrawn(), record.decided())
                 .withWithdrawn(id.number(), Stream.concat(Stream.of(plain), builds)));
     new RevocationLog(context).version(id, true);
     return id;
   }
 
-  private String delete(NameCommand.DeleteVersions delete) {
+  private String delete(ImageVersionCommand.DeleteVersions delete) {
     ImageReference reference = own(delete.image());
     ImageVersions named = reference.named();
     Optional<RegionId> region =
-        delete.region().map(given -> FieldRules.region("region", given, state().regions()));
+        delete
+            .region()
+            .map(given -> RequestFieldValidator.region("region", given, state().regions()));
     ImageName.parse(delete.image())
         .flatMap(ImageName::digest)
         .ifPresent(digest -> requireSingle(named, new ImageDigest(digest)));
@@ -235,7 +247,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
                     FIELD, "%s is pinned; unpin it first".formatted(pinned.id()));
               });
       if (!delete.allVersions()) {
-        DeletionRules.requireRuleStays(named);
+        DeletionValidator.requireRuleStays(named);
         releases(named).leave(versions.get(0), false);
       }
       versions.forEach(this::cancelCopies);
@@ -250,12 +262,12 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
           "region", "region %s does not have %s".formatted(region.get(), delete.image()));
     }
     for (Image image : images) {
-      DeletionRules.requireUnused(state(), image);
+      DeletionValidator.requireUnused(state(), image);
       if (!delete.force().orElse(false)) {
-        HoldRules.requireNone(state(), image);
+        HoldValidator.requireNone(state(), image);
       }
       if (region.isPresent()) {
-        DeletionRules.requireNotKept(state(), image);
+        DeletionValidator.requireNotKept(state(), image);
       }
       new ImageRemoval(context).delete(image, delete.snapshots());
     }

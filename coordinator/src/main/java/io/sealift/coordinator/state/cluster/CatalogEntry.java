@@ -17,9 +17,9 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.DiskSketch;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TextSanitizer;
@@ -169,15 +169,16 @@ public record CatalogEntry(
   }
 
   /** Returns the text for the manifest. Its signature is valid only in this region. */
-  public CatalogText signed(TextSigner signer, RegionId region) {
+  public SerializedCatalogEntry signed(TextSigner signer, RegionId region) {
     String text = new String(CODEC.encode(this), StandardCharsets.UTF_8);
-    return new CatalogText(
+    return new SerializedCatalogEntry(
         "%s,\"signature\":\"%s\"}"
             .formatted(text.substring(0, text.length() - 1), signer.sign(purpose(region), text)));
   }
 
   /** Whether a coordinator has signed exactly this text for the region. */
-  public static boolean isSigned(CatalogText text, TextVerifier verifier, RegionId region) {
+  public static boolean isSigned(
+      SerializedCatalogEntry text, TextVerifier verifier, RegionId region) {
     Matcher field = SIGNATURE.matcher(text.value());
     return field.find()
         && verifier.verifies(
@@ -193,7 +194,7 @@ public record CatalogEntry(
    *
    * @throws MessageFormatException if it is malformed, or could control a terminal
    */
-  public static CatalogEntry parse(CatalogText text) throws MessageFormatException {
+  public static CatalogEntry parse(SerializedCatalogEntry text) throws MessageFormatException {
     CatalogEntry entry = CODEC.decode(text.value().getBytes(StandardCharsets.UTF_8));
     if (!isPrintable(StrictJson.mapper().valueToTree(entry))) {
       throw new MessageFormatException("texts " + TextSanitizer.REFUSAL);

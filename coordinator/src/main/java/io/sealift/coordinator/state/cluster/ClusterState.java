@@ -1,29 +1,29 @@
 package io.sealift.coordinator.state.cluster;
 
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.index.AccessKeyIndex;
 import io.sealift.coordinator.state.index.ChangedRegions;
-import io.sealift.coordinator.state.index.ContentIndex;
 import io.sealift.coordinator.state.index.ExpiryIndex;
-import io.sealift.coordinator.state.index.GarbageIndex;
 import io.sealift.coordinator.state.index.ImageIndex;
+import io.sealift.coordinator.state.index.ImageNameIndex;
 import io.sealift.coordinator.state.index.Indexes;
 import io.sealift.coordinator.state.index.JobIndex;
-import io.sealift.coordinator.state.index.NameIndex;
 import io.sealift.coordinator.state.index.OpenWorkIndex;
+import io.sealift.coordinator.state.index.PendingDeletionIndex;
 import io.sealift.coordinator.state.index.ReferenceIndex;
+import io.sealift.coordinator.state.index.RosStackDeadlineIndex;
 import io.sealift.coordinator.state.index.SegmentIndex;
 import io.sealift.coordinator.state.index.SegmentQueue;
 import io.sealift.coordinator.state.index.ShareIndex;
 import io.sealift.coordinator.state.index.SnapshotHealthIndex;
 import io.sealift.coordinator.state.index.SnapshotIndex;
-import io.sealift.coordinator.state.index.StackIndex;
+import io.sealift.coordinator.state.index.SnapshotSimilarityIndex;
 import io.sealift.coordinator.state.index.StateCounts;
+import io.sealift.coordinator.state.index.StorageUsageIndex;
 import io.sealift.coordinator.state.index.TargetQueue;
 import io.sealift.coordinator.state.index.TaskIndex;
-import io.sealift.coordinator.state.index.UsageIndex;
 import io.sealift.coordinator.state.index.VaultProtectionIndex;
 import io.sealift.coordinator.state.index.VerificationQueue;
 import io.sealift.model.SnapshotId;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * change the state, both live and on replay. It never fails and never reads the clock. Not
  * thread-safe.
  */
-public final class ClusterState extends Entities {
+public final class ClusterState extends EntityLookup {
   private final Indexes indexes = Indexes.of(this);
 
   /** Replaces the entity with this key; null removes it. */
@@ -57,7 +57,7 @@ public final class ClusterState extends Entities {
     return indexes.accessKeys();
   }
 
-  public UsageIndex usage() {
+  public StorageUsageIndex usage() {
     return indexes.usage();
   }
 
@@ -81,7 +81,7 @@ public final class ClusterState extends Entities {
     return indexes.verifications();
   }
 
-  public GarbageIndex garbage() {
+  public PendingDeletionIndex garbage() {
     return indexes.garbage();
   }
 
@@ -89,7 +89,7 @@ public final class ClusterState extends Entities {
     return indexes.expiry();
   }
 
-  public StackIndex stacks() {
+  public RosStackDeadlineIndex stacks() {
     return indexes.stacks();
   }
 
@@ -117,7 +117,7 @@ public final class ClusterState extends Entities {
     return indexes.health();
   }
 
-  public ContentIndex contents() {
+  public SnapshotSimilarityIndex contents() {
     return indexes.contents();
   }
 
@@ -125,7 +125,7 @@ public final class ClusterState extends Entities {
     return indexes.protection();
   }
 
-  public NameIndex names() {
+  public ImageNameIndex names() {
     return indexes.names();
   }
 

@@ -2,7 +2,7 @@ package io.sealift.coordinator.state.cluster;
 
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -48,7 +48,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   public Optional<ReplicationRule> rule() {
-    return NameRecord.of(state, id).rule();
+    return ImageNameRecord.of(state, id).rule();
   }
 
   public Stream<Version> newestFirst() {
@@ -65,7 +65,8 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   /** Returns the highest number that was ever given; 0 if there is none. */
   public int highestNumber() {
     return Math.max(
-        NameRecord.of(state, id).deletedUpTo(), state.names().numbers(id).findFirst().orElse(0));
+        ImageNameRecord.of(state, id).deletedUpTo(),
+        state.names().numbers(id).findFirst().orElse(0));
   }
 
   public Stream<Image> images(VersionId version) {

@@ -2,8 +2,8 @@ package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.model.AccountId;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class AccessKeyIndex {
   private final Map<String, AccountId> owners = new HashMap<>();
   private final Set<AccountId> producing = new HashSet<>();
-  private final Entities state;
+  private final EntityLookup state;
 
-  AccessKeyIndex(Entities state) {
+  AccessKeyIndex(EntityLookup state) {
     this.state = state;
   }
 

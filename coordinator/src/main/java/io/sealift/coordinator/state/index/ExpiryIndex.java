@@ -3,10 +3,10 @@ package io.sealift.coordinator.state.index;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.Stack;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobState;
 import java.time.Instant;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * and operations.
  */
 public final class ExpiryIndex {
-  private final Entities state;
-  private final StackIndex stackIndex;
+  private final EntityLookup state;
+  private final RosStackDeadlineIndex stackIndex;
   private final NavigableSet<TimestampedId<String>> outcomes = new TreeSet<>();
   private final NavigableSet<TimestampedId<String>> requests = new TreeSet<>();
   private final ChunkedSortedSet<TimestampedId<String>> ended =
@@ -32,7 +32,7 @@ public final class ExpiryIndex {
   /** The request tokens of running jobs, which do not expire. */
   private final NavigableSet<TimestampedId<String>> heldRequests = new TreeSet<>();
 
-  ExpiryIndex(Entities state, StackIndex stackIndex) {
+  ExpiryIndex(EntityLookup state, RosStackDeadlineIndex stackIndex) {
     this.state = state;
     this.stackIndex = stackIndex;
   }
@@ -43,7 +43,7 @@ public final class ExpiryIndex {
     } else if (before instanceof AcceptedRequest request) {
       requests.remove(timed(request));
       heldRequests.remove(timed(request));
-    } else if (before instanceof Stack stack) {
+    } else if (before instanceof RosStack stack) {
       state.job(stack.jobId()).flatMap(ExpiryIndex::end).ifPresent(ended::add);
     }
     end(key, before).ifPresent(ended::remove);
@@ -52,7 +52,7 @@ public final class ExpiryIndex {
       outcomes.add(timed(outcome));
     } else if (after instanceof AcceptedRequest request) {
       place(request);
-    } else if (after instanceof Stack stack) {
+    } else if (after instanceof RosStack stack) {
       keep(stack.jobId());
     }
     if ((after == null ? before : after) instanceof CopyJob job) {
@@ -124,7 +124,7 @@ public final class ExpiryIndex {
 
   /**
    * Returns the keys of the jobs and operations that ended before this time. Excludes jobs that a
-   * {@link Stack} record still refers to.
+   * {@link RosStack} record still refers to.
    */
   public Stream<String> endedBefore(Instant time) {
     return before(ended, time);

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.state.index;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
@@ -83,8 +83,8 @@ public final class ImageIndex {
     }
   }
 
-  private final Entities state;
-  private final NameIndex nameIndex;
+  private final EntityLookup state;
+  private final ImageNameIndex nameIndex;
   private final ShareIndex shareIndex;
   private final Map<RegionId, Map<BucketKey, ChunkedSortedSet<Image>>> regions = new TreeMap<>();
   private final Map<NameKey, Set<ImageId>> named = new HashMap<>();
@@ -97,7 +97,7 @@ public final class ImageIndex {
    */
   private final Map<ImageId, ImageStatus> otherStatuses = new HashMap<>();
 
-  ImageIndex(Entities state, ShareIndex shareIndex, NameIndex nameIndex) {
+  ImageIndex(EntityLookup state, ShareIndex shareIndex, ImageNameIndex nameIndex) {
     this.state = state;
     this.shareIndex = shareIndex;
     this.nameIndex = nameIndex;
@@ -216,7 +216,7 @@ public final class ImageIndex {
    */
   private List<BucketKey> shelves(Image image, ImageProfile profile) {
     ImageStatus status =
-        otherStatuses.getOrDefault(image.imageId(), ImageStatuses.own(image, profile));
+        otherStatuses.getOrDefault(image.imageId(), ImageStatusResolver.own(image, profile));
     List<BucketKey> all = new ArrayList<>();
     all.add(new BucketKey(image.account(), Relation.OWN, status));
     for (Share share : sharesInEffect(image)) {

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,47 +10,47 @@ import org.jspecify.annotations.Nullable;
  */
 public record Indexes(
     SegmentIndex segments,
-    UsageIndex usage,
+    StorageUsageIndex usage,
     AccessKeyIndex accessKeys,
     OpenWorkIndex work,
     TargetQueue queue,
     TaskIndex tasks,
     SegmentQueue segmentQueue,
     VerificationQueue verifications,
-    GarbageIndex garbage,
+    PendingDeletionIndex garbage,
     ExpiryIndex expiry,
-    StackIndex stacks,
+    RosStackDeadlineIndex stacks,
     ChangedRegions changedRegions,
     ReferenceIndex references,
     SnapshotIndex snapshots,
     ShareIndex shares,
     ImageIndex images,
     SnapshotHealthIndex health,
-    ContentIndex contents,
+    SnapshotSimilarityIndex contents,
     VaultProtectionIndex protection,
-    NameIndex names,
+    ImageNameIndex names,
     JobIndex jobs,
     StateCounts counts) {
 
   /** Returns empty indexes that read their entities from this state. */
-  public static Indexes of(Entities state) {
+  public static Indexes of(EntityLookup state) {
     SegmentIndex segments = new SegmentIndex(state);
     OpenWorkIndex work = new OpenWorkIndex(state, segments);
     TaskIndex tasks = new TaskIndex(state);
-    StackIndex stacks = new StackIndex(state);
+    RosStackDeadlineIndex stacks = new RosStackDeadlineIndex(state);
     ShareIndex shares = new ShareIndex();
-    NameIndex names = new NameIndex();
+    ImageNameIndex names = new ImageNameIndex();
     ImageIndex images = new ImageIndex(state, shares, names);
     return new Indexes(
         segments,
-        new UsageIndex(state, segments),
+        new StorageUsageIndex(state, segments),
         new AccessKeyIndex(state),
         work,
         new TargetQueue(state),
         tasks,
         new SegmentQueue(state, work, tasks),
         new VerificationQueue(state, work),
-        new GarbageIndex(state),
+        new PendingDeletionIndex(state),
         new ExpiryIndex(state, stacks),
         stacks,
         new ChangedRegions(),
@@ -59,7 +59,7 @@ public record Indexes(
         shares,
         images,
         new SnapshotHealthIndex(state),
-        new ContentIndex(state),
+        new SnapshotSimilarityIndex(state),
         new VaultProtectionIndex(state, images),
         names,
         new JobIndex(),

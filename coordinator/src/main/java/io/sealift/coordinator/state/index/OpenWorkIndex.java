@@ -2,8 +2,8 @@ package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.CopyTask.Segment;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.SealedSegment;
@@ -16,7 +16,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.api.OperationState;
-import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotVerificationRange;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ public final class OpenWorkIndex {
     }
   }
 
-  private final Entities state;
+  private final EntityLookup state;
   private final SegmentIndex segmentIndex;
   private final TreeMap<TargetId, OpenTarget> open = new TreeMap<>();
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
@@ -57,7 +57,7 @@ public final class OpenWorkIndex {
   private final Map<RegionId, Set<TargetId>> rebuilds = new HashMap<>();
   private final Map<KeyId, TargetId> keyChanges = new HashMap<>();
 
-  OpenWorkIndex(Entities state, SegmentIndex segmentIndex) {
+  OpenWorkIndex(EntityLookup state, SegmentIndex segmentIndex) {
     this.state = state;
     this.segmentIndex = segmentIndex;
   }
@@ -293,6 +293,6 @@ public final class OpenWorkIndex {
 
   /** Whether the scrub has a task now. */
   public boolean hasStep(Scrub scrub) {
-    return !tasksOf(new TargetId(SnapshotCheck.SCRUB, scrub.region())).isEmpty();
+    return !tasksOf(new TargetId(SnapshotVerificationRange.SCRUB, scrub.region())).isEmpty();
   }
 }

@@ -1,17 +1,17 @@
 package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.Entities;
+import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
-import io.sealift.coordinator.state.SourceOverride;
-import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
 import io.sealift.model.ComparableId;
@@ -58,7 +58,7 @@ public final class ReferenceIndex {
 
   private record AliasesOfKey(KeyId key) {}
 
-  private final Entities state;
+  private final EntityLookup state;
 
   /**
    * Maps each referenced object, such as an account or a copy's source, to the journal keys of the
@@ -72,7 +72,7 @@ public final class ReferenceIndex {
    */
   private final Map<SnapshotId, Optional<Group>> snapshotGroups = new HashMap<>();
 
-  ReferenceIndex(Entities state) {
+  ReferenceIndex(EntityLookup state) {
     this.state = state;
   }
 
@@ -137,7 +137,8 @@ public final class ReferenceIndex {
     }
   }
 
-  private static void hopReferences(TargetCopy target, SourceOverride hop, Consumer<Object> each) {
+  private static void hopReferences(
+      TargetCopy target, CopySourceOverride hop, Consumer<Object> each) {
     each.accept(new Source(hop.via()));
     target.awaitedHub().map(AwaitedHub::new).ifPresent(each);
     hop.copy()
@@ -156,7 +157,7 @@ public final class ReferenceIndex {
   private static void memberships(@Nullable Entity entity, Consumer<Object> each) {
     if (entity instanceof Image image) {
       image.attributes().resourceGroup().map(id -> new Group(image.account(), id)).ifPresent(each);
-    } else if (entity instanceof Stack stack) {
+    } else if (entity instanceof RosStack stack) {
       each.accept(new StacksOfAccount(stack.account()));
       if (!stack.isDeleted()) {
         stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
@@ -266,13 +267,13 @@ public final class ReferenceIndex {
     return referrers.containsKey(new Group(account, group));
   }
 
-  /** Whether the account has an undeleted {@link Stack} with this name in the region. */
+  /** Whether the account has an undeleted {@link RosStack} with this name in the region. */
   public boolean hasStack(AccountId account, String region, String name) {
     return referrers.containsKey(new StackName(account, region, name));
   }
 
   /**
-   * Counts the account's {@link Stack} records, including recently deleted ones that are still
+   * Counts the account's {@link RosStack} records, including recently deleted ones that are still
    * listed.
    */
   public int stacksOf(AccountId account) {

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.SnapshotId;
@@ -30,10 +30,10 @@ public final class SegmentIndex {
     long transferredBytes;
   }
 
-  private final Entities state;
+  private final EntityLookup state;
   private final Map<SnapshotId, SegmentTotals> snapshots = new HashMap<>();
 
-  SegmentIndex(Entities state) {
+  SegmentIndex(EntityLookup state) {
     this.state = state;
   }
 

@@ -2,10 +2,10 @@ package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.RateLimit;
-import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -164,7 +164,7 @@ public final class SegmentQueue {
     }
   }
 
-  private final Entities state;
+  private final EntityLookup state;
   private final TaskIndex taskIndex;
   private final OpenWorkIndex workIndex;
   private final Map<TargetId, RunningTarget> creating = new HashMap<>();
@@ -176,7 +176,7 @@ public final class SegmentQueue {
    */
   private final Set<TargetId> changed = new TreeSet<>();
 
-  SegmentQueue(Entities state, OpenWorkIndex workIndex, TaskIndex taskIndex) {
+  SegmentQueue(EntityLookup state, OpenWorkIndex workIndex, TaskIndex taskIndex) {
     this.state = state;
     this.workIndex = workIndex;
     this.taskIndex = taskIndex;
@@ -274,13 +274,13 @@ public final class SegmentQueue {
 
   /**
    * Whether the region's bandwidth limit allows another segment task. Tasks of jobs with their own
-   * rate limit do not count towards {@link RegionRate#segmentsAtOnce}, because they may use little
-   * bandwidth.
+   * rate limit do not count towards {@link RegionRateLimit#segmentsAtOnce}, because they may use
+   * little bandwidth.
    *
    * @param places how many throttled segments the agents can run while keeping slots for other
    *     tasks
    */
-  public boolean hasRoom(RegionRate limit, int places) {
+  public boolean hasRoom(RegionRateLimit limit, int places) {
     int published = workIndex.dispatchedSegments(limit.region());
     return limit
         .bytesPerSecond()

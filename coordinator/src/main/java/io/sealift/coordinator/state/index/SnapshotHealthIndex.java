@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AccountId;
@@ -35,13 +35,13 @@ public final class SnapshotHealthIndex {
     }
   }
 
-  private final Entities state;
+  private final EntityLookup state;
   private final Map<RegionId, ChunkedSortedSet<Snapshot>> scrubbed = new HashMap<>();
   private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
 
   private final Map<ContentKey, Set<SnapshotId>> copies = new HashMap<>();
 
-  SnapshotHealthIndex(Entities state) {
+  SnapshotHealthIndex(EntityLookup state) {
     this.state = state;
   }
 

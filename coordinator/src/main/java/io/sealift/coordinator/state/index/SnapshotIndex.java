@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
@@ -29,7 +29,7 @@ public final class SnapshotIndex {
 
   private static final Comparator<Snapshot> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
-  private final Entities state;
+  private final EntityLookup state;
   private final Map<RegionId, Map<AccountId, ChunkedSortedSet<Snapshot>>> regions = new HashMap<>();
 
   /**
@@ -41,7 +41,7 @@ public final class SnapshotIndex {
   /** The snapshots of the images that were copied within their own region. */
   private final Set<SnapshotId> ofCopiedImages = new HashSet<>();
 
-  SnapshotIndex(Entities state) {
+  SnapshotIndex(EntityLookup state) {
     this.state = state;
   }
 

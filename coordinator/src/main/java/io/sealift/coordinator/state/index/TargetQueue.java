@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -56,7 +56,7 @@ public final class TargetQueue {
     }
   }
 
-  private final Entities state;
+  private final EntityLookup state;
   private final Map<TargetId, QueuedTarget> queued = new HashMap<>();
   private final Map<AccountRegion, TreeSet<QueuedTarget>> copies = new HashMap<>();
   private final TreeSet<QueuedTarget> imports = new TreeSet<>();
@@ -68,7 +68,7 @@ public final class TargetQueue {
    */
   private final TreeMap<Integer, TreeSet<AccountRegion>> byRunning = new TreeMap<>();
 
-  TargetQueue(Entities state) {
+  TargetQueue(EntityLookup state) {
     this.state = state;
   }
 

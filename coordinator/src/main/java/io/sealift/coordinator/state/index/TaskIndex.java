@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.TaskId;
 import java.time.Instant;
@@ -30,7 +30,7 @@ public final class TaskIndex {
     }
   }
 
-  private final Entities state;
+  private final EntityLookup state;
   private final NavigableSet<TimestampedId<TaskId>> published = new TreeSet<>();
   private final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
   private final Map<TargetId, Outage> outages = new HashMap<>();
@@ -41,7 +41,7 @@ public final class TaskIndex {
    */
   private final NavigableSet<TimestampedId<TaskId>> tests = new TreeSet<>();
 
-  TaskIndex(Entities state) {
+  TaskIndex(EntityLookup state) {
     this.state = state;
   }
 

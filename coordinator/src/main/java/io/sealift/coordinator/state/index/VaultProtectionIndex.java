@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AccountId;
@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * Vault. It keeps only the ids of protected images, so regions without Vault cost no memory.
  */
 public final class VaultProtectionIndex {
-  private final Entities state;
+  private final EntityLookup state;
   private final ImageIndex imageIndex;
   private final Map<RegionId, Long> snapshotsUnderVault = new HashMap<>();
   private final Set<ImageId> underVault = new HashSet<>();
   private final Map<RegionId, Map<AccountId, Long>> images = new HashMap<>();
   private final Map<RegionId, Map<AccountId, Long>> snapshots = new HashMap<>();
 
-  VaultProtectionIndex(Entities state, ImageIndex imageIndex) {
+  VaultProtectionIndex(EntityLookup state, ImageIndex imageIndex) {
     this.state = state;
     this.imageIndex = imageIndex;
   }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.CopyJobId;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * were given to agents as tasks.
  */
 public final class VerificationQueue {
-  private final Entities state;
+  private final EntityLookup state;
   private final OpenWorkIndex workIndex;
 
   /** The queue entry of each verification that has not started yet, by operation id. */
@@ -30,7 +30,7 @@ public final class VerificationQueue {
   private final Map<RegionId, NavigableSet<TimestampedId<TargetId>>> waiting = new HashMap<>();
   private final Map<RegionId, Set<TargetId>> working = new HashMap<>();
 
-  VerificationQueue(Entities state, OpenWorkIndex workIndex) {
+  VerificationQueue(EntityLookup state, OpenWorkIndex workIndex) {
     this.state = state;
     this.workIndex = workIndex;
   }

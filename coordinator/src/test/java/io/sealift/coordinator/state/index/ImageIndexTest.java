@@ -9,7 +9,7 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.VersionId;
@@ -126,7 +126,7 @@ class ImageIndexTest {
                                   Subject.of(image.version().nameId()))
                               .contains(share.subject()));
       if (image.region().equals(region)
-          && at.contains(ImageStatuses.of(state, image))
+          && at.contains(ImageStatusResolver.of(state, image))
           && ((own && why.contains(Relation.OWN)) || (shared && why.contains(Relation.SHARED)))) {
         found.add(image.seenBy(viewer));
       }
@@ -138,7 +138,7 @@ class ImageIndexTest {
   private void change(Random random) {
     int number = random.nextInt(40);
     AccountId account = ACCOUNTS.get(number % 2);
-    List<ImageStatus> statuses = List.copyOf(ImageStatuses.RECORDED);
+    List<ImageStatus> statuses = List.copyOf(ImageStatusResolver.RECORDED);
     Image image =
         image(
             number,

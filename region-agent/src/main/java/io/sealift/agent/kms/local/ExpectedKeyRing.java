@@ -4,8 +4,8 @@ import io.sealift.model.KeyId;
 import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.message.KeyDescription;
-import io.sealift.protocol.message.KeyRingFindings;
-import io.sealift.protocol.message.KeyRingFindings.MissingKey;
+import io.sealift.protocol.message.KeyRingDifferences;
+import io.sealift.protocol.message.KeyRingDifferences.MissingKey;
 import io.sealift.protocol.message.KeyRotation;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,14 +18,19 @@ import java.util.stream.Stream;
 /**
  * The key ring as the journal knows it, and the rules for a ring that differs from it.
  *
- * <p>The journal learns each change after the ring has it. So if a ring is read later than the journal's state, and lacks keys or versions that the journal names, it was restored from a backup.
+ * <p>The journal learns each change after the ring has it. So if a ring is read later than the
+ * journal's state, and lacks keys or versions that the journal names, it was restored from a
+ * backup.
  */
 record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   boolean accepts(KeyRing ring) {
     return accepted.ringId().equals(Optional.of(ring.ringId()));
   }
 
-  /** Returns the key versions that the journal knows but the ring lacks, except those already declared lost. */
+  /**
+   * Returns the key versions that the journal knows but the ring lacks, except those already
+   * declared lost.
+   */
   List<MissingKey> missing(KeyRing ring) {
     List<MissingKey> missing = new ArrayList<>();
     for (KeyKnown known : keys) {
@@ -40,9 +45,9 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
     return missing;
   }
 
-  KeyRingFindings findings(KeyRing ring) {
+  KeyRingDifferences findings(KeyRing ring) {
     if (!accepts(ring)) {
-      return new KeyRingFindings(ring.ringId(), List.of(), List.of(), ownKeys(ring).toList());
+      return new KeyRingDifferences(ring.ringId(), List.of(), List.of(), ownKeys(ring).toList());
     }
     Stream<KeyDescription> newer =
         keys.stream()
@@ -57,7 +62,8 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
                                 own.revision() > known.revision()
                                     || own.version() > known.version())
                         .stream());
-    // Find the keys that the ring has destroyed without the journal knowing it yet. The journal records a destruction by marking all versions of the key as lost.
+    // Find the keys that the ring has destroyed without the journal knowing it yet. The journal
+    // records a destruction by marking all versions of the key as lost.
     List<KeyId> destroyed =
         Stream.concat(
                 keys.stream()
@@ -72,7 +78,7 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
             .filter(id -> keys.stream().noneMatch(known -> known.description().keyId().equals(id)))
             .flatMap(id -> ring.find(id).stream())
             .map(entry -> entry.key().describe(ring.region()));
-    return new KeyRingFindings(
+    return new KeyRingDifferences(
         ring.ringId(),
         missing(ring),
         destroyed,
@@ -116,8 +122,8 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   }
 
   /**
-   * Returns the ring without the keys for which the scheduled deletion time has passed. The journal must show the
-   * same deletion, because a ring from a backup may hold one that was cancelled.
+   * Returns the ring without the keys for which the scheduled deletion time has passed. The journal
+   * must show the same deletion, because a ring from a backup may hold one that was cancelled.
    *
    * @param certain a lower bound of the current time
    */
@@ -136,7 +142,8 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   }
 
   /**
-   * Returns the ring with a new version for each key that has lost its newest version for good. Lost versions keep their numbers, without key material.
+   * Returns the ring with a new version for each key that has lost its newest version for good.
+   * Lost versions keep their numbers, without key material.
    */
   KeyRing withSuccessors(KeyRing ring, Instant now, Supplier<byte[]> newMaterial) {
     KeyRing changed = ring;

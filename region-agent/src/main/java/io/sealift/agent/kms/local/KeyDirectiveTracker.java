@@ -59,13 +59,18 @@ public final class KeyDirectiveTracker {
     expected = null;
   }
 
-  /** While set to true, ignores the directives and keeps using the key ring from before the restart. This stops a cloned machine from rotating or destroying keys. */
+  /**
+   * While set to true, ignores the directives and keeps using the key ring from before the restart.
+   * This stops a cloned machine from rotating or destroying keys.
+   */
   public synchronized void holdBack(boolean value) {
     isHeldBack = value;
     expected = null;
   }
 
-  /** Drops the tracked state of a key. Must be called when the directive about that key is removed. */
+  /**
+   * Drops the tracked state of a key. Must be called when the directive about that key is removed.
+   */
   public synchronized void forget(KeyId keyId) {
     keys.remove(keyId);
     newer.remove(KeyKnown.KIND + keyId);
@@ -84,7 +89,10 @@ public final class KeyDirectiveTracker {
     }
   }
 
-  /** Returns an error message if the directive about the key ring can only be read by a newer release. */
+  /**
+   * Returns an error message if the directive about the key ring can only be read by a newer
+   * release.
+   */
   public synchronized Optional<String> ringNeedsUpgrade() {
     return Optional.ofNullable(newer.get(ring.key()));
   }
@@ -112,7 +120,10 @@ public final class KeyDirectiveTracker {
     return ring;
   }
 
-  /** If the region has no accepted key ring yet, waits up to {@code timeout} for the next directive about the ring. */
+  /**
+   * If the region has no accepted key ring yet, waits up to {@code timeout} for the next directive
+   * about the ring.
+   */
   public synchronized void awaitRing(Duration timeout) throws InterruptedException {
     TimeUnit.NANOSECONDS.timedWait(this, ring.ringId().isEmpty() ? timeout.toNanos() : 0);
   }

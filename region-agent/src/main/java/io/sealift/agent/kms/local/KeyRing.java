@@ -38,8 +38,8 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   static final int MAX_KEYS_EVER = 1_000_000;
 
   /**
-   * A key and the bytes of its versions, oldest first. A version that was declared lost has no bytes. Do
-   * not change the arrays, because many rings share them.
+   * A key and the bytes of its versions, oldest first. A version that was declared lost has no
+   * bytes. Do not change the arrays, because many rings share them.
    */
   record Entry(LocalKey key, List<byte[]> material) {
     Entry {
@@ -53,7 +53,9 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
       return version >= 1 && version <= material.size() && material.get(version - 1).length > 0;
     }
 
-    /** Returns the key version that wraps new data keys: the newest one that still has key material. */
+    /**
+     * Returns the key version that wraps new data keys: the newest one that still has key material.
+     */
     int sealing() {
       return IntStream.rangeClosed(1, key.version()).filter(this::has).max().orElse(1);
     }
@@ -68,7 +70,8 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
     }
 
     /**
-     * Returns an entry with the updated key {@code next}. If that key has a new version, {@code newMaterial} becomes its key material.
+     * Returns an entry with the updated key {@code next}. If that key has a new version, {@code
+     * newMaterial} becomes its key material.
      */
     Entry changed(LocalKey next, byte[] newMaterial) {
       List<byte[]> more = new ArrayList<>(material);

@@ -7,7 +7,7 @@ import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.vault.VaultKey;
-import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.ConditionalFileStorage;
 import io.sealift.agent.store.StoreException;
 import io.sealift.runtime.schedule.MonotonicClock;
 import java.nio.file.Files;
@@ -28,11 +28,11 @@ public final class KeyRingLocation {
    */
   @FunctionalInterface
   public interface SharedFilesSupplier {
-    Optional<SharedFiles> sharedFiles() throws StoreException;
+    Optional<ConditionalFileStorage> sharedFiles() throws StoreException;
   }
 
   private final SharedFilesSupplier store;
-  private final KeyRingDirectory directory;
+  private final DirectoryKeyRingStorage directory;
   private final KeyRingPasswords passwords;
   private final Optional<ExternalMasterKey> outer;
   private final InstantSource clock;
@@ -40,10 +40,13 @@ public final class KeyRingLocation {
 
   /** Creates the location without accessing it. The clock must be monotonic. */
   public KeyRingLocation(
-      KeySettings settings, SharedFilesSupplier store, MeterRegistry meters, InstantSource clock) {
+      KeyRingSettings settings,
+      SharedFilesSupplier store,
+      MeterRegistry meters,
+      InstantSource clock) {
     this(
         store,
-        new KeyRingDirectory(settings.directory()),
+        new DirectoryKeyRingStorage(settings.directory()),
         new KeyRingPasswords(settings),
         settings.vault().map(vault -> new VaultKey(vault, meters, clock)),
         clock);
@@ -51,7 +54,7 @@ public final class KeyRingLocation {
 
   private KeyRingLocation(
       SharedFilesSupplier store,
-      KeyRingDirectory directory,
+      DirectoryKeyRingStorage directory,
       KeyRingPasswords passwords,
       Optional<ExternalMasterKey> outer,
       InstantSource clock) {
@@ -62,7 +65,10 @@ public final class KeyRingLocation {
     this.clock = clock;
   }
 
-  /** Returns why a region that stores its data in an S3 bucket can have only one agent. Empty if its agents can share the key ring through the bucket. */
+  /**
+   * Returns why a region that stores its data in an S3 bucket can have only one agent. Empty if its
+   * agents can share the key ring through the bucket.
+   */
   public static Optional<String> whyNotShared(boolean hasConditionalWrites, boolean hasVault) {
     if (!hasConditionalWrites) {
       return Optional.of("its S3 server does not keep the conditions of writes");
@@ -73,13 +79,13 @@ public final class KeyRingLocation {
   }
 
   /** Creates the location for a command, which has no metrics. */
-  public static KeyRingLocation of(KeySettings settings, SharedFilesSupplier store) {
+  public static KeyRingLocation of(KeyRingSettings settings, SharedFilesSupplier store) {
     return new KeyRingLocation(settings, store, new SimpleMeterRegistry(), new MonotonicClock());
   }
 
   /** Returns the location for a local directory that holds the ring and its password. */
   public static KeyRingLocation in(Path directory) {
-    return of(KeySettings.in(directory), Optional::empty);
+    return of(KeyRingSettings.in(directory), Optional::empty);
   }
 
   /**
@@ -88,10 +94,13 @@ public final class KeyRingLocation {
    * @throws KmsException in an outage of the bucket
    */
   public boolean isInBucket() throws KmsException {
-    return files() instanceof KeyRingBucket;
+    return files() instanceof BucketKeyRingStorage;
   }
 
-  /** Decorates the key service so that it also encrypts with the {@link ExternalMasterKey}, if the region has one. */
+  /**
+   * Decorates the key service so that it also encrypts with the {@link ExternalMasterKey}, if the
+   * region has one.
+   */
   Kms protect(Kms inner) {
     return outer.<Kms>map(key -> new DoubleWrappingKms(inner, key, clock)).orElse(inner);
   }
@@ -106,13 +115,14 @@ public final class KeyRingLocation {
   }
 
   private KeyRingStorage find() throws KmsException {
-    Optional<KeyRingBucket> bucket;
+    Optional<BucketKeyRingStorage> bucket;
     try {
-      bucket = store.sharedFiles().map(shared -> new KeyRingBucket(shared, clock));
+      bucket = store.sharedFiles().map(shared -> new BucketKeyRingStorage(shared, clock));
     } catch (StoreException e) {
       throw KmsException.outage(String.valueOf(e.getMessage()));
     }
-    // If the bucket holds a Vault-protected key ring, choose the bucket even without Vault settings. The agent then fails, instead of using a stale local ring.
+    // If the bucket holds a Vault-protected key ring, choose the bucket even without Vault
+    // settings. The agent then fails, instead of using a stale local ring.
     boolean hasVault =
         outer.isPresent()
             || (bucket.isPresent()
@@ -129,7 +139,7 @@ public final class KeyRingLocation {
     return new KeyRingLocation(Optional::empty, directory, passwords, outer, clock);
   }
 
-  KeyRingDirectory directory() {
+  DirectoryKeyRingStorage directory() {
     return directory;
   }
 
@@ -147,7 +157,8 @@ public final class KeyRingLocation {
   }
 
   /**
-   * Whether this key ring file may be decrypted with a password instead of Vault. Always false in a bucket, where anyone with the password from an old backup could plant a forged ring.
+   * Whether this key ring file may be decrypted with a password instead of Vault. Always false in a
+   * bucket, where anyone with the password from an old backup could plant a forged ring.
    */
   boolean takesPassword(byte[] sealed) throws KmsException {
     return !ExternalMasterKey.hasSealed(sealed) && !isInBucket();
@@ -155,6 +166,6 @@ public final class KeyRingLocation {
 
   /** Whether a store's directory holds a key ring that was copied there from a bucket. */
   public static boolean cameFromBucket(Path storeDirectory) {
-    return Files.isDirectory(storeDirectory.resolve(KeyRingBucket.PREFIX));
+    return Files.isDirectory(storeDirectory.resolve(BucketKeyRingStorage.PREFIX));
   }
 }

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Merges a backup into a key ring, adding the keys and versions that only the backup has. The ring loses no key, version or later change. */
+/**
+ * Merges a backup into a key ring, adding the keys and versions that only the backup has. The ring
+ * loses no key, version or later change.
+ */
 final class KeyRingMerge {
   private final List<String> added = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
@@ -55,7 +58,8 @@ final class KeyRingMerge {
         return;
       }
     }
-    // Take each version's key material from the ring that has it, because either ring may have lost a version.
+    // Take each version's key material from the ring that has it, because either ring may have lost
+    // a version.
     List<byte[]> material =
         IntStream.rangeClosed(1, Math.max(key.version(), saved.key().version()))
             .mapToObj(

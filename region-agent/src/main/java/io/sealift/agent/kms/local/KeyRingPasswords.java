@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The passwords of a key ring that Vault does not protect, one per line. Each of them can open the ring,
- * and the first one seals it.
+ * The passwords of a key ring that Vault does not protect, one per line. Each of them can open the
+ * ring, and the first one seals it.
  *
  * <p>The file is read again when it changes. A credential or command is read once. Its passwords
  * come before those of the file, which is then optional. Safe for use by many threads.
@@ -26,18 +26,21 @@ import java.util.stream.Stream;
 final class KeyRingPasswords {
   private static final int MAX_BYTES = 1024;
 
-  private final KeySettings settings;
+  private final KeyRingSettings settings;
   private final Path file;
   private List<String> supplied = List.of();
   private List<String> ofFile = List.of();
   private String stamp = "";
 
-  KeyRingPasswords(KeySettings settings) {
+  KeyRingPasswords(KeyRingSettings settings) {
     this.settings = settings;
     this.file = settings.passwordFile();
   }
 
-  /** Whether the key ring's password comes from the password file, rather than from a systemd credential, a command or Vault. */
+  /**
+   * Whether the key ring's password comes from the password file, rather than from a systemd
+   * credential, a command or Vault.
+   */
   boolean areInFile() {
     return !areSupplied() && settings.vault().isEmpty();
   }
@@ -46,7 +49,10 @@ final class KeyRingPasswords {
     return settings.credential().isPresent() || settings.command().isPresent();
   }
 
-  /** Returns all configured passwords, starting with the one that encrypts the ring. The list is never empty. */
+  /**
+   * Returns all configured passwords, starting with the one that encrypts the ring. The list is
+   * never empty.
+   */
   synchronized List<String> all() throws IOException {
     return areSupplied() && !Files.exists(file)
         ? supplied()
@@ -54,7 +60,8 @@ final class KeyRingPasswords {
   }
 
   /**
-   * Returns the passwords that can be found, for a backup or restore. Tolerates a password file that is missing, damaged or readable by other users.
+   * Returns the passwords that can be found, for a backup or restore. Tolerates a password file
+   * that is missing, damaged or readable by other users.
    */
   synchronized List<String> found() throws IOException {
     List<String> found = new ArrayList<>(supplied());
@@ -86,7 +93,7 @@ final class KeyRingPasswords {
     if (!Files.exists(file)) {
       throw new IOException(missing());
     }
-    String newest = KeyRingDirectory.stamp(file);
+    String newest = DirectoryKeyRingStorage.stamp(file);
     if (!newest.equals(stamp)) {
       if (Directories.isOpenToOthers(file)) {
         throw new IOException(fileName() + " can be read by other users; set its mode to 0600");
@@ -115,7 +122,7 @@ final class KeyRingPasswords {
   }
 
   private boolean isBesideRing() {
-    return file.equals(KeySettings.in(settings.directory()).passwordFile());
+    return file.equals(KeyRingSettings.in(settings.directory()).passwordFile());
   }
 
   private static List<String> checked(String source, byte[] text) throws IOException {
@@ -133,7 +140,8 @@ final class KeyRingPasswords {
   }
 
   /**
-   * Creates the password file with a random password, if a file is needed and missing, and returns that password. If another agent creates the file first, the file keeps that agent's password.
+   * Creates the password file with a random password, if a file is needed and missing, and returns
+   * that password. If another agent creates the file first, the file keeps that agent's password.
    */
   Optional<RandomPassword> create(SecureRandom random) throws IOException {
     if (!areInFile() || Files.exists(file)) {

@@ -1,7 +1,7 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.store.SharedFiles.Content;
+import io.sealift.agent.store.ConditionalFileStorage.Content;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -37,7 +37,8 @@ interface KeyRingStorage {
       throws IOException, KmsException;
 
   /**
-   * Replaces a file that no other process is expected to write, and throws if it no longer has the expected content.
+   * Replaces a file that no other process is expected to write, and throws if it no longer has the
+   * expected content.
    *
    * @throws IOException if another process has changed the file
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the bucket cannot be written

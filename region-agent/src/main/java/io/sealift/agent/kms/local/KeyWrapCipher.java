@@ -12,7 +12,8 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Wraps data keys with one version of a key from the key ring. Each call derives a new AES key, so that any number of calls stays within the limits of GCM.
+ * Wraps data keys with one version of a key from the key ring. Each call derives a new AES key, so
+ * that any number of calls stays within the limits of GCM.
  *
  * <pre>
  *   offset  length  field (base64 of these n+61 bytes is the blob)

@@ -97,7 +97,10 @@ record LocalKey(
         : in(KeyState.PENDING_DELETION, Optional.of(at));
   }
 
-  /** Returns this key with the state of {@code other} if {@code other} is disabled or pending deletion, and else unchanged. */
+  /**
+   * Returns this key with the state of {@code other} if {@code other} is disabled or pending
+   * deletion, and else unchanged.
+   */
   LocalKey noMoreUsableThan(LocalKey other) {
     return other.state == KeyState.ENABLED ? this : in(other.state, other.deletionAt);
   }
@@ -155,7 +158,10 @@ record LocalKey(
     return with(newState, newDeletionAt, description, rotation, changes);
   }
 
-  /** Returns a copy of this key with these fields replaced. Its version number is 1 plus the number of rotations. */
+  /**
+   * Returns a copy of this key with these fields replaced. Its version number is 1 plus the number
+   * of rotations.
+   */
   private LocalKey with(
       KeyState newState,
       Optional<Instant> newDeletionAt,
@@ -209,7 +215,10 @@ record LocalKey(
         .at(newer.revision());
   }
 
-  /** Returns a copy of this key with one more version for each of the creation times. Works even if the key is not enabled. */
+  /**
+   * Returns a copy of this key with one more version for each of the creation times. Works even if
+   * the key is not enabled.
+   */
   LocalKey withVersionsAt(List<Instant> times, Instant now) {
     KeyRotation before = rotation.orElse(KeyRotation.NONE);
     List<Instant> madeAt = new ArrayList<>(before.madeAt());

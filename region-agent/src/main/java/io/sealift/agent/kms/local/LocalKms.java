@@ -1,8 +1,8 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.GeneratedDataKey;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.AccountId;
@@ -51,12 +51,12 @@ public final class LocalKms implements Kms {
   }
 
   @Override
-  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
-      throws KmsException {
+  public GeneratedDataKey generateDataKey(
+      KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
     DataKey dataKey = DataKey.generate(random);
     boolean handedOver = false;
     try {
-      DataKeyPair pair = new DataKeyPair(dataKey, wrap(key, caller, context, dataKey));
+      GeneratedDataKey pair = new GeneratedDataKey(dataKey, wrap(key, caller, context, dataKey));
       handedOver = true;
       return pair;
     } finally {
@@ -189,7 +189,8 @@ public final class LocalKms implements Kms {
 
   /**
    * Refuses a key that is disabled or scheduled for deletion, even if that change could not be
-   * written to the ring. The change survives a restart, because its task is retried until an agent has saved it.
+   * written to the ring. The change survives a restart, because its task is retried until an agent
+   * has saved it.
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();

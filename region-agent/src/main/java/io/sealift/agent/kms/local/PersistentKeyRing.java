@@ -3,11 +3,11 @@ package io.sealift.agent.kms.local;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.store.SharedFiles.Content;
+import io.sealift.agent.store.ConditionalFileStorage.Content;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.message.WriteProblem;
 import io.sealift.runtime.file.WriteProbe;
 import io.sealift.runtime.schedule.Backoff;
@@ -44,7 +44,7 @@ final class PersistentKeyRing {
       Content file, List<String> passwords, KeyRing ring, boolean hasOldSeal) {}
 
   private final KeyRingLocation place;
-  private final KeyRingFile format;
+  private final KeyRingFileCodec format;
   private final SecureRandom random;
 
   @GuardedBy("this")
@@ -53,7 +53,7 @@ final class PersistentKeyRing {
   /** Creates the object without reading or creating the ring's file. */
   PersistentKeyRing(KeyRingLocation place, SecureRandom random) {
     this.place = place;
-    this.format = new KeyRingFile(place.outer(), random);
+    this.format = new KeyRingFileCodec(place.outer(), random);
     this.random = random;
   }
 
@@ -89,7 +89,9 @@ final class PersistentKeyRing {
     }
   }
 
-  /** Returns the key ring, possibly from a cache that is up to 30 seconds old. For frequent calls. */
+  /**
+   * Returns the key ring, possibly from a cache that is up to 30 seconds old. For frequent calls.
+   */
   synchronized KeyRing recent() throws KmsException {
     try {
       return open(place.files().recent(KeyRingStorage.RING)).ring();
@@ -98,33 +100,42 @@ final class PersistentKeyRing {
     }
   }
 
-  /** Returns the key ring with its encrypted file and its passwords, for a backup. The result may be up to 30 seconds old. */
-  synchronized KeyRingCopy copy() throws KmsException {
+  /**
+   * Returns the key ring with its encrypted file and its passwords, for a backup. The result may be
+   * up to 30 seconds old.
+   */
+  synchronized KeyRingBackupCopy copy() throws KmsException {
     try {
       DecryptedKeyRing opened = open(place.files().recent(KeyRingStorage.RING));
-      return new KeyRingCopy(opened.file().bytes(), opened.passwords(), opened.ring());
+      return new KeyRingBackupCopy(opened.file().bytes(), opened.passwords(), opened.ring());
     } catch (IOException e) {
       throw unavailable(e);
     }
   }
 
-  /** Whether the key ring is still encrypted under an old password. The next change then re-encrypts it under the new password or the {@link ExternalMasterKey}. */
+  /**
+   * Whether the key ring is still encrypted under an old password. The next change then re-encrypts
+   * it under the new password or the {@link ExternalMasterKey}.
+   */
   synchronized boolean hasOldSeal() {
     return last != null && last.hasOldSeal();
   }
 
-  /** Throws unless the key ring file that was read is synced to disk. Otherwise a power cut could lose a key that has already encrypted data. */
+  /**
+   * Throws unless the key ring file that was read is synced to disk. Otherwise a power cut could
+   * lose a key that has already encrypted data.
+   */
   void requireDurable() throws KmsException {
     try {
       if (!place.directory().isDurable()) {
-        throw unwritable(WriteRefusal.READ_ONLY);
+        throw unwritable(WriteFailureCause.READ_ONLY);
       }
     } catch (IOException e) {
       throw unavailable(e);
     }
   }
 
-  private static KmsException unwritable(WriteRefusal cause) {
+  private static KmsException unwritable(WriteFailureCause cause) {
     return KmsException.unwritable(
         "the region cannot save its keys: "
             + new WriteProblem(WriteProblem.Target.KEY_RING, cause).words());
@@ -176,8 +187,8 @@ final class PersistentKeyRing {
   }
 
   /**
-   * Migrates the key ring from the local directory to the S3 bucket, if the region shares its ring through the bucket. A ring that is already there
-   * only gains the keys that it lacks.
+   * Migrates the key ring from the local directory to the S3 bucket, if the region shares its ring
+   * through the bucket. A ring that is already there only gains the keys that it lacks.
    *
    * @param accepted the region's ring, if it has one. Another ring stays in the directory
    */

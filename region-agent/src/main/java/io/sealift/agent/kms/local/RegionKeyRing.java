@@ -9,7 +9,7 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingDifferences;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -62,7 +62,10 @@ public final class RegionKeyRing {
     return place;
   }
 
-  /** Returns a key service for this ring, which also encrypts with the {@link ExternalMasterKey} if the region has one. */
+  /**
+   * Returns a key service for this ring, which also encrypts with the Vault key if the region has
+   * one.
+   */
   public Kms keyService() {
     return place.protect(new LocalKms(this, clock, random));
   }
@@ -77,7 +80,8 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Moves the region's ring from the directory into the bucket, if the region has Vault and a bucket with conditional writes.
+   * Moves the region's ring from the directory into the bucket, if the region has Vault and a
+   * bucket with conditional writes.
    *
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if both hold conflicting rings, or in
    *     an outage
@@ -112,13 +116,13 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Applies the key state changes, rotations and deletions that are due, and compares the ring with the journal. Another ring than the
-   * region's is not changed.
+   * Applies the key state changes, rotations and deletions that are due, and compares the ring with
+   * the journal. Another ring than the region's is not changed.
    *
    * @throws KmsException with a one-line message, if there is no ring, it belongs to another
    *     region, or no password opens it
    */
-  public KeyRingFindings check() throws KmsException {
+  public KeyRingDifferences check() throws KmsException {
     ExpectedKeyRing expected = known.expected();
     KeyRing ring = ofRegion(readAfter(expected));
     restored = RestoredKeyVersions.read(place.files());
@@ -136,13 +140,14 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Returns the ring for a backup. Empty if the ring is not the one that the journal names, or is outdated, because its backup would replace a better backup.
+   * Returns the ring for a backup. Empty if the ring is not the one that the journal names, or is
+   * outdated, because its backup would replace a better backup.
    *
    * @throws KmsException if there is no ring, or no password opens it
    */
-  public Optional<KeyRingCopy> copy() throws KmsException {
+  public Optional<KeyRingBackupCopy> copy() throws KmsException {
     ExpectedKeyRing expected = known.expected();
-    KeyRingCopy copy = stored.copy();
+    KeyRingBackupCopy copy = stored.copy();
     boolean isCurrent =
         expected.accepts(copy.ring())
             && expected.missing(copy.ring()).isEmpty()
@@ -150,22 +155,28 @@ public final class RegionKeyRing {
     return isCurrent ? Optional.of(copy) : Optional.empty();
   }
 
-  /** Returns the key ring for encrypting new data. Fails unless all key rotations and deletions that are due have been saved durably. */
+  /**
+   * Returns the key ring for encrypting new data. Fails unless all key rotations and deletions that
+   * are due have been saved durably.
+   */
   KeyRing forSealing() throws KmsException {
     KeyRing ring = settled(known.expected(), stored.read());
     stored.requireDurable();
     return ring;
   }
 
-  /** Reads the region's key ring, and applies the key rotations and deletions that are due, unless the ring cannot be written. */
+  /**
+   * Reads the region's key ring, and applies the key rotations and deletions that are due, unless
+   * the ring cannot be written.
+   */
   KeyRing current() throws KmsException {
     ExpectedKeyRing expected = known.expected();
     return readable(expected, stored.read());
   }
 
   /**
-   * Returns the region's key ring, possibly from a cache, for frequent calls. It may lack changes that the journal does
-   * not know yet.
+   * Returns the region's key ring, possibly from a cache, for frequent calls. It may lack changes
+   * that the journal does not know yet.
    */
   KeyRing recent() throws KmsException {
     ExpectedKeyRing expected = known.expected();
@@ -224,7 +235,8 @@ public final class RegionKeyRing {
             refuseIf(known.needsUpgrade(before));
           }
           if (rotated && !expected.accepted().mayRotate()) {
-            // Fail with a retryable code, because the task may have arrived before the directive that allows key rotation.
+            // Fail with a retryable code, because the task may have arrived before the directive
+            // that allows key rotation.
             throw new KmsException(
                 FailureCode.KEY_SERVICE_UNAVAILABLE,
                 "the store of region %s may need a newer key ring".formatted(region()));
@@ -273,7 +285,8 @@ public final class RegionKeyRing {
           "%s does not hold the key ring of region %s".formatted(place, region()));
     }
     if (known.needsUpgrade(found).isPresent()) {
-      // Do not rotate or destroy keys: a directive that this release cannot read may cancel a deletion, or name versions that this ring lacks.
+      // Do not rotate or destroy keys: a directive that this release cannot read may cancel a
+      // deletion, or name versions that this ring lacks.
       return expected.withStates(found);
     }
     KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());
@@ -291,7 +304,8 @@ public final class RegionKeyRing {
   }
 
   private KeyRing ofRegion(KeyRing ring) throws KmsException {
-    // Refuse to work without Vault if the region's images need it. This happens after restoring a backup that was made before Vault was configured.
+    // Refuse to work without Vault if the region's images need it. This happens after restoring a
+    // backup that was made before Vault was configured.
     if (known.ring().needsVault() && place.outer().isEmpty()) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,

@@ -1,8 +1,8 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.store.SharedFiles;
-import io.sealift.protocol.message.PeerJson;
+import io.sealift.agent.store.ConditionalFileStorage;
+import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.util.Map;
@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The file {@code restored.json} beside a key ring that came from a backup. It lists the restored key versions, which may have been exposed on the old machine or the administrator's, so that agents rotate these keys. The restore cannot rotate them itself, because only a running agent knows which numbers are free.
+ * The file {@code restored.json} beside a key ring that came from a backup. It lists the restored
+ * key versions, which may have been exposed on the old machine or the administrator's, so that
+ * agents rotate these keys. The restore cannot rotate them itself, because only a running agent
+ * knows which numbers are free.
  *
  * @param versions the newest restored version of each key, by the key's id
  */
@@ -35,10 +38,10 @@ record RestoredKeyVersions(Map<String, Integer> versions) {
    */
   static RestoredKeyVersions read(KeyRingStorage files) throws KmsException {
     try {
-      Optional<SharedFiles.Content> file = files.recent(NAME);
+      Optional<ConditionalFileStorage.Content> file = files.recent(NAME);
       return file.isEmpty()
           ? new RestoredKeyVersions(Map.of())
-          : PeerJson.read(file.get().bytes(), RestoredKeyVersions.class);
+          : ForwardCompatibleJson.read(file.get().bytes(), RestoredKeyVersions.class);
     } catch (IOException e) {
       return new RestoredKeyVersions(Map.of());
     }

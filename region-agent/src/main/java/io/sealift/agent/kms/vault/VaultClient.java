@@ -83,7 +83,8 @@ final class VaultClient {
   }
 
   /**
-   * Calls {@code encrypt} or {@code decrypt} of Vault's transit engine, and returns the named field of the response.
+   * Calls {@code encrypt} or {@code decrypt} of Vault's transit engine, and returns the named field
+   * of the response.
    *
    * @throws KmsException marked as an outage, if Vault gives no usable response
    */

@@ -105,7 +105,8 @@ public final class VaultKey implements ExternalMasterKey {
   }
 
   /**
-   * Checks that Vault's key was not deleted and created again, by decrypting a known ciphertext. Otherwise new images and the key ring would need two different Vault keys of the same name.
+   * Checks that Vault's key was not deleted and created again, by decrypting a known ciphertext.
+   * Otherwise new images and the key ring would need two different Vault keys of the same name.
    */
   private void requireSameKey() throws KmsException {
     Optional<Canary> known = witness;

@@ -12,7 +12,10 @@ import java.util.Optional;
  */
 public record VaultSettings(
     URI url, String key, Path tokenFile, Optional<Path> authorities, Optional<String> namespace) {
-  /** Returns the Vault API path of an operation on the key, for example {@code transit/encrypt/south}. */
+  /**
+   * Returns the Vault API path of an operation on the key, for example {@code
+   * transit/encrypt/south}.
+   */
   String path(String operation) {
     int slash = key.lastIndexOf('/');
     return key.substring(0, slash + 1) + operation + key.substring(slash);

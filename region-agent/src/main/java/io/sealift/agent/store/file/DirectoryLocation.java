@@ -1,11 +1,11 @@
 package io.sealift.agent.store.file;
 
+import io.sealift.agent.store.ConditionalFileStorage;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.StoreMarker;
 import io.sealift.model.AgentId;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
@@ -27,8 +27,8 @@ public record DirectoryLocation(Path root) implements StoreLocation {
 
   @Override
   public void check(AgentId agentId) throws StoreException {
-    StoreMarker.requireCurrentFormat(this);
-    StoreCheck.require(root, agentId);
+    StoreIdentityFile.requireCurrentFormat(this);
+    FileSystemCapabilityCheck.require(root, agentId);
   }
 
   @Override
@@ -49,7 +49,7 @@ public record DirectoryLocation(Path root) implements StoreLocation {
   }
 
   @Override
-  public Optional<SharedFiles> sharedFiles() {
+  public Optional<ConditionalFileStorage> sharedFiles() {
     return Optional.empty();
   }
 
@@ -65,7 +65,8 @@ public record DirectoryLocation(Path root) implements StoreLocation {
 
   @Override
   public List<String> manifests() {
-    // Treat a directory that cannot be listed as empty. The file system check that follows reports the problem.
+    // Treat a directory that cannot be listed as empty. The file system check that follows reports
+    // the problem.
     return Stream.ofNullable(root.resolve(StoreLayout.SNAPSHOTS).toFile().list())
         .flatMap(Stream::of)
         .map(snapshot -> String.join("/", StoreLayout.SNAPSHOTS, snapshot, StoreLayout.MANIFEST))

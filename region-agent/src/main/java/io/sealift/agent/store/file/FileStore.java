@@ -1,12 +1,12 @@
 package io.sealift.agent.store.file;
 
 import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.agent.store.SweepRules;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
@@ -74,8 +74,8 @@ public final class FileStore implements SegmentStore {
   }
 
   @Override
-  public Runnable sweeper(SweepRules rules) {
-    return new Sweeper(this, rules);
+  public Runnable sweeper(OrphanFilePolicy rules) {
+    return new OrphanFileSweeper(this, rules);
   }
 
   @Override
@@ -180,7 +180,8 @@ public final class FileStore implements SegmentStore {
               .filter(file -> file.segment() == segment)
               .toList();
       if (!files.isEmpty()) {
-        // Sync the directory, because a writer may have crashed after renaming its file but before syncing.
+        // Sync the directory, because a writer may have crashed after renaming its file but before
+        // syncing.
         Directories.sync(directory(snapshot));
       }
       return files;
@@ -259,7 +260,10 @@ public final class FileStore implements SegmentStore {
     }
   }
 
-  /** Reads a manifest file up to the maximum size. A longer file is truncated, so parsing reports it as damaged. */
+  /**
+   * Reads a manifest file up to the maximum size. A longer file is truncated, so parsing reports it
+   * as damaged.
+   */
   private static byte[] readManifest(Path path) throws IOException {
     try (InputStream file = Files.newInputStream(path)) {
       return file.readNBytes(StoreLayout.MAX_MANIFEST_BYTES);
@@ -274,20 +278,21 @@ public final class FileStore implements SegmentStore {
   @Override
   public void requireWorking(StoreException problem) throws StoreException {
     if (problem.isDiskError()) {
-      // Also test a write: reading store.json may succeed from the page cache although the disk is dead.
+      // Also test a write: reading store.json may succeed from the page cache although the disk is
+      // dead.
       requireMounted();
-      StoreCheck.requireWrites(root);
+      FileSystemCapabilityCheck.requireWrites(root);
     }
   }
 
   @Override
   public void requireWrites() throws StoreException {
-    StoreCheck.requireWrites(root);
+    FileSystemCapabilityCheck.requireWrites(root);
   }
 
   private void probe() throws IOException, StoreException {
     requireMounted();
-    StoreCheck.write(root);
+    FileSystemCapabilityCheck.write(root);
   }
 
   @Override

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks a store's running reads, to detect those that hang. Java cannot end a thread that waits for a disk,
- * so further reads of the same part of a snapshot are refused. A snapshot has two parts: its
- * manifest, and all its segments.
+ * Tracks a store's running reads, to detect those that hang. Java cannot end a thread that waits
+ * for a disk, so further reads of the same part of a snapshot are refused. A snapshot has two
+ * parts: its manifest, and all its segments.
  *
  * <p>A read that hangs while the store keeps answering a probe is damage. Safe for use by many
  * threads.
@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 final class HungReadDetector {
   private static final Logger LOGGER = LoggerFactory.getLogger(HungReadDetector.class);
 
-  /** The number of concurrent slow reads of a snapshot's manifest, or of its segments, at which further such reads are refused. */
+  /**
+   * The number of concurrent slow reads of a snapshot's manifest, or of its segments, at which
+   * further such reads are refused.
+   */
   private static final int MOST_SLOW = 4;
 
   /** A health check of the whole store, which fails or hangs unless the store works. */
@@ -88,7 +91,9 @@ final class HungReadDetector {
     final WatchedFile file;
     long seconds;
 
-    /** For how many seconds this read has stayed blocked while health probes of the store succeeded. */
+    /**
+     * For how many seconds this read has stayed blocked while health probes of the store succeeded.
+     */
     long secondsAlone;
 
     InFlightRead(WatchedFile file) {
@@ -111,7 +116,11 @@ final class HungReadDetector {
     return new WatchedFile(new SnapshotPart(snapshot, false), segment);
   }
 
-  /** Passes to {@code suspect} each read that has hung for half of {@code limit} while the store otherwise works. Call it once a second: it counts calls instead of reading a clock, because the process may have been suspended. */
+  /**
+   * Passes to {@code suspect} each read that has hung for half of {@code limit} while the store
+   * otherwise works. Call it once a second: it counts calls instead of reading a clock, because the
+   * process may have been suspended.
+   */
   synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
     // Declare damage before the attempt is given up, so that the next attempt does not hang too.
     long damageSeconds = limit.toSeconds() / 2;

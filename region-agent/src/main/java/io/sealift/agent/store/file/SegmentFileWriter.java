@@ -134,7 +134,8 @@ final class SegmentFileWriter implements AttemptFile {
     try {
       channel.force(true);
       channel.close();
-      // After the rename, never delete the file on a failure: a repeated upload of the segment may already have reported it to the engine.
+      // After the rename, never delete the file on a failure: a repeated upload of the segment may
+      // already have reported it to the engine.
       Files.move(part, path);
       closed = true;
       Directories.sync(path.resolveSibling(""));
@@ -154,7 +155,8 @@ final class SegmentFileWriter implements AttemptFile {
       channel.close();
       Files.deleteIfExists(part);
     } catch (IOException e) {
-      // Only log the failure: the leftover file is deleted when its snapshot is committed or deleted.
+      // Only log the failure: the leftover file is deleted when its snapshot is committed or
+      // deleted.
       LOGGER
           .atWarn()
           .addKeyValue("file", path.getFileName())

@@ -80,7 +80,10 @@ public final class BucketConfig {
                     SCRATCH_BYTES));
   }
 
-  /** Returns a check that rejects an S3 URL in a directory setting, where it would be treated as a local path. */
+  /**
+   * Returns a check that rejects an S3 URL in a directory setting, where it would be treated as a
+   * local path.
+   */
   public static ConfigCheck notIn(ConfigKey<Path> directory) {
     return values ->
         values.find(directory).filter(path -> path.startsWith("s3:")).stream()

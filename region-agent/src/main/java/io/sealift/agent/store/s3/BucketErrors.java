@@ -2,7 +2,7 @@ package io.sealift.agent.store.s3;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.security.tls.CertificateProblem;
 import java.io.IOException;
@@ -25,7 +25,8 @@ final class BucketErrors {
   private BucketErrors() {}
 
   /**
-   * Converts an S3 error into an exception with {@code NO_SPACE} or {@code STORE_UNAVAILABLE}. Wrong credentials also count as an outage, so copies wait until an operator replaces them.
+   * Converts an S3 error into an exception with {@code NO_SPACE} or {@code STORE_UNAVAILABLE}.
+   * Wrong credentials also count as an outage, so copies wait until an operator replaces them.
    */
   static StoreException of(String verb, BucketUrl url, Exception cause) {
     boolean isFull =
@@ -40,13 +41,13 @@ final class BucketErrors {
   }
 
   /** Explains a failed write to a bucket that can be read. Empty for an outage. */
-  static Optional<WriteRefusal> refusal(StoreException failure) {
+  static Optional<WriteFailureCause> refusal(StoreException failure) {
     if (failure.code() == FailureCode.NO_SPACE) {
-      return Optional.of(WriteRefusal.FULL);
+      return Optional.of(WriteFailureCause.FULL);
     }
-    return switch (Bucket.status(failure.getCause())) {
-      case 403 -> Optional.of(WriteRefusal.DENIED);
-      case 405 -> Optional.of(WriteRefusal.READ_ONLY);
+    return switch (BucketClient.status(failure.getCause())) {
+      case 403 -> Optional.of(WriteFailureCause.DENIED);
+      case 405 -> Optional.of(WriteFailureCause.READ_ONLY);
       default -> Optional.empty();
     };
   }
@@ -122,7 +123,10 @@ final class BucketErrors {
     return Objects.toString(refusal.awsErrorDetails().errorCode(), "");
   }
 
-  /** Whether this error could mean that one object is lost or archived, rather than that the whole server is down. */
+  /**
+   * Whether this error could mean that one object is lost or archived, rather than that the whole
+   * server is down.
+   */
   static boolean mayConcernOneObject(StoreException error) {
     return error.getCause() instanceof S3Exception refusal
         ? refusal.statusCode() == 500 || code(refusal).equals("InvalidObjectState")

@@ -2,7 +2,7 @@ package io.sealift.agent.store.s3;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.runtime.schedule.MonotonicClock;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -19,11 +19,12 @@ final class BucketHealth {
   private static final int QUIET_CHECKS = 3;
 
   /**
-   * The size of the test object. Servers store smaller objects inline with their metadata, which would not test the data disks.
+   * The size of the test object. Servers store smaller objects inline with their metadata, which
+   * would not test the data disks.
    */
   private static final int PROBE_BYTES = 64 << 10;
 
-  private final Bucket bucket;
+  private final BucketClient bucket;
   private final UploadFailureTracker uploads = new UploadFailureTracker(new MonotonicClock());
   private final String probe = ConditionalWriteProbe.newTestObject();
 
@@ -39,7 +40,7 @@ final class BucketHealth {
     void send() throws StoreException;
   }
 
-  BucketHealth(Bucket bucket) {
+  BucketHealth(BucketClient bucket) {
     this.bucket = bucket;
   }
 
@@ -61,7 +62,8 @@ final class BucketHealth {
       }
     }
     if (!outage().equals(before)) {
-      // Reset the count of failed uploads when an outage starts or ends, because the outage caused them.
+      // Reset the count of failed uploads when an outage starts or ends, because the outage caused
+      // them.
       uploads.forget();
       outage()
           .ifPresentOrElse(
@@ -107,7 +109,7 @@ final class BucketHealth {
    * Returns why a readable bucket refuses writes. This is no {@link #problem}, because its images
    * can still be served.
    */
-  Optional<WriteRefusal> refusal() {
+  Optional<WriteFailureCause> refusal() {
     return readProblem.isEmpty() ? writeProblem.flatMap(BucketErrors::refusal) : Optional.empty();
   }
 

@@ -1,12 +1,12 @@
 package io.sealift.agent.store.s3;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.store.ConditionalFileStorage;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.StoreMarker;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
 import io.sealift.protocol.message.TextSanitizer;
@@ -20,7 +20,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 public final class BucketLocation implements StoreLocation {
   private final BucketSettings settings;
   private final Path scratch;
-  private final Bucket bucket;
+  private final BucketClient bucket;
   private @Nullable Boolean hasConditions;
   private boolean refusesWrites;
 
@@ -34,16 +34,17 @@ public final class BucketLocation implements StoreLocation {
       throws StoreException {
     this.settings = settings;
     this.scratch = scratch;
-    this.bucket = new Bucket(settings, meters);
+    this.bucket = new BucketClient(settings, meters);
   }
 
   @Override
   public void check(AgentId agentId) throws StoreException {
     try {
-      // List the bucket before writing to it, because some servers create a missing bucket at the first write.
+      // List the bucket before writing to it, because some servers create a missing bucket at the
+      // first write.
       bucket.requireListable();
       requireNoExpiry();
-      StoreMarker.requireCurrentFormat(this);
+      StoreIdentityFile.requireCurrentFormat(this);
       boolean unused = hasConditions();
     } catch (StoreException e) {
       if (e.code().isOutage() && BucketErrors.mistake(e).isPresent()) {
@@ -80,13 +81,14 @@ public final class BucketLocation implements StoreLocation {
     if (!refusesWrites || identity().isEmpty()) {
       return false;
     }
-    // A read-only bucket cannot be tested for conditional writes. Assume that they work if it holds a key ring, which is stored there only if they do.
-    hasConditions = bucket.hasAny(SharedFiles.KEYS, name -> true);
+    // A read-only bucket cannot be tested for conditional writes. Assume that they work if it holds
+    // a key ring, which is stored there only if they do.
+    hasConditions = bucket.hasAny(ConditionalFileStorage.KEYS, name -> true);
     return true;
   }
 
   @Override
-  public Optional<SharedFiles> sharedFiles() throws StoreException {
+  public Optional<ConditionalFileStorage> sharedFiles() throws StoreException {
     return hasConditions() ? Optional.of(bucket) : Optional.empty();
   }
 
@@ -104,7 +106,7 @@ public final class BucketLocation implements StoreLocation {
 
   @Override
   public Optional<byte[]> read(String name, int maxBytes) throws StoreException {
-    return bucket.read(name, maxBytes).map(SharedFiles.Content::bytes);
+    return bucket.read(name, maxBytes).map(ConditionalFileStorage.Content::bytes);
   }
 
   @Override

@@ -14,7 +14,9 @@ public record BucketSettings(
     Optional<Path> credentialsFile,
     long scratchBytes) {
 
-  /** The S3 addressing style: whether the bucket's name is in the URL's path or in its host name. */
+  /**
+   * The S3 addressing style: whether the bucket's name is in the URL's path or in its host name.
+   */
   public enum Addressing {
     AUTO,
     PATH,

@@ -3,20 +3,20 @@ package io.sealift.agent.store.s3;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.ConditionalFileStorage;
+import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.agent.store.SweepRules;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.StoreIdentity;
@@ -42,7 +42,7 @@ final class BucketStore implements SegmentStore {
   private static final int MAX_OPEN = 10_000;
 
   private final StoreLocation location;
-  private final Bucket bucket;
+  private final BucketClient bucket;
   private final ScratchSpace scratch;
   private final boolean isConditional;
   private final Optional<StoreId> storeId;
@@ -58,7 +58,8 @@ final class BucketStore implements SegmentStore {
           .executor(Runnable::run)
           .build();
 
-  BucketStore(StoreLocation location, Bucket bucket, boolean isConditional, ScratchSpace scratch)
+  BucketStore(
+      StoreLocation location, BucketClient bucket, boolean isConditional, ScratchSpace scratch)
       throws StoreException {
     this.location = location;
     this.bucket = bucket;
@@ -86,7 +87,10 @@ final class BucketStore implements SegmentStore {
     }
   }
 
-  /** Probes the bucket, and always returns true. The store never counts as lost, because a server that starts may lack its objects for a while. */
+  /**
+   * Probes the bucket, and always returns true. The store never counts as lost, because a server
+   * that starts may lack its objects for a while.
+   */
   @Override
   public boolean checkHealth() {
     buffered.closeIdle();
@@ -100,7 +104,7 @@ final class BucketStore implements SegmentStore {
   }
 
   @Override
-  public Optional<WriteRefusal> writeRefusal() {
+  public Optional<WriteFailureCause> writeRefusal() {
     return health.refusal();
   }
 
@@ -124,7 +128,8 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public List<SnapshotId> snapshots() throws StoreException {
-    // List all objects instead of listing folders with a delimiter, because some servers list folders that have no objects any more.
+    // List all objects instead of listing folders with a delimiter, because some servers list
+    // folders that have no objects any more.
     Set<SnapshotId> found = new LinkedHashSet<>();
     bucket.list(
         ObjectNames.SNAPSHOTS, entry -> ObjectNames.snapshotOf(entry.name()).ifPresent(found::add));
@@ -182,12 +187,18 @@ final class BucketStore implements SegmentStore {
     }
   }
 
-  /** Whether the object exists. Uses GET, because the answer to HEAD does not tell a missing object from a missing bucket. */
+  /**
+   * Whether the object exists. Uses GET, because the answer to HEAD does not tell a missing object
+   * from a missing bucket.
+   */
   private boolean has(String name) throws StoreException {
     return find(() -> bucket.read(name, 1)).isPresent();
   }
 
-  /** Runs an object lookup. If it finds nothing, checks that the bucket still holds the store, so that a vanished store is not reported as one missing object. */
+  /**
+   * Runs an object lookup. If it finds nothing, checks that the bucket still holds the store, so
+   * that a vanished store is not reported as one missing object.
+   */
   private <T> Optional<T> find(LostObjectDetector.Read<Optional<T>> lookup) throws StoreException {
     health.requireReadable();
     Optional<T> found = lookup.get();
@@ -275,7 +286,7 @@ final class BucketStore implements SegmentStore {
                     () ->
                         bucket.read(
                             ObjectNames.manifest(snapshot), StoreLayout.MAX_MANIFEST_BYTES)))
-        .map(SharedFiles.Content::bytes);
+        .map(ConditionalFileStorage.Content::bytes);
   }
 
   @Override
@@ -309,7 +320,7 @@ final class BucketStore implements SegmentStore {
   }
 
   @Override
-  public Runnable sweeper(SweepRules rules) {
-    return new BucketSweeper(this, bucket, health, rules);
+  public Runnable sweeper(OrphanFilePolicy rules) {
+    return new OrphanObjectSweeper(this, bucket, health, rules);
   }
 }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class BufferedObject implements StoredFile {
   private static final int PIECE_BYTES = 64 << 10;
 
-  /** The largest forward gap between two reads, in pieces of 64 KiB, that is downloaded to keep using the same S3 request. A larger gap starts a new request. */
+  /**
+   * The largest forward gap between two reads, in pieces of 64 KiB, that is downloaded to keep
+   * using the same S3 request. A larger gap starts a new request.
+   */
   private static final int MAX_GAP_PIECES = 256;
 
   private final StoredFile source;
@@ -41,7 +44,10 @@ final class BufferedObject implements StoredFile {
     return source.lengthBytes();
   }
 
-  /** Whether a read from the bucket has failed. All later reads then fail at once, instead of each waiting for a timeout. */
+  /**
+   * Whether a read from the bucket has failed. All later reads then fail at once, instead of each
+   * waiting for a timeout.
+   */
   boolean hasFailed() {
     return failure != null;
   }
@@ -63,7 +69,10 @@ final class BufferedObject implements StoredFile {
     }
   }
 
-  /** Fills the buffer from the scratch file, after downloading missing bytes into it. Returns false if the scratch file fails, so that the caller can read from the bucket directly. */
+  /**
+   * Fills the buffer from the scratch file, after downloading missing bytes into it. Returns false
+   * if the scratch file fails, so that the caller can read from the bucket directly.
+   */
   private boolean readBuffered(ByteBuffer target, long end) throws StoreException {
     try {
       int wanted = present.nextClearBit((int) ((end - target.remaining()) / PIECE_BYTES));

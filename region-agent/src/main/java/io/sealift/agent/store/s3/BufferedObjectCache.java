@@ -93,7 +93,10 @@ final class BufferedObjectCache {
     return removed;
   }
 
-  /** A reference-counted cached object, which is closed when the cache and all readers have released it. */
+  /**
+   * A reference-counted cached object, which is closed when the cache and all readers have released
+   * it.
+   */
   private final class RefCountedObject implements StoredFile {
     private final BufferedObject object;
     private final AtomicInteger users = new AtomicInteger(1);

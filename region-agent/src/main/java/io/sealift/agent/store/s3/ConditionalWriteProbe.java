@@ -1,6 +1,6 @@
 package io.sealift.agent.store.s3;
 
-import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.ConditionalFileStorage;
 import io.sealift.agent.store.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -31,15 +31,18 @@ final class ConditionalWriteProbe {
   private static final int MAX_TRIES = 5;
   private static final int NOT_IMPLEMENTED = 501;
 
-  private final Bucket bucket;
+  private final BucketClient bucket;
   private final String name = newTestObject();
 
-  private ConditionalWriteProbe(Bucket bucket) {
+  private ConditionalWriteProbe(BucketClient bucket) {
     this.bucket = bucket;
   }
 
-  /** Returns whether the server enforces conditional writes: of several concurrent conditional writes to one test object, exactly one must succeed. Fails if the bucket cannot be written. */
-  static boolean holds(Bucket bucket) throws StoreException {
+  /**
+   * Returns whether the server enforces conditional writes: of several concurrent conditional
+   * writes to one test object, exactly one must succeed. Fails if the bucket cannot be written.
+   */
+  static boolean holds(BucketClient bucket) throws StoreException {
     ConditionalWriteProbe probe = new ConditionalWriteProbe(bucket);
     for (int tries = 1; ; tries++) {
       try {
@@ -47,7 +50,7 @@ final class ConditionalWriteProbe {
         bucket.delete(probe.name);
         return holds;
       } catch (StoreException e) {
-        if (tries == MAX_TRIES || !(e.getCause() instanceof Bucket.LostResponseException)) {
+        if (tries == MAX_TRIES || !(e.getCause() instanceof BucketClient.LostResponseException)) {
           throw e;
         }
         bucket.delete(probe.name);
@@ -60,7 +63,7 @@ final class ConditionalWriteProbe {
     try {
       // The first race creates the object, and the second one replaces it.
       for (int race = 0; race < 2; race++) {
-        if (winners(threads, bucket.read(name).map(SharedFiles.Content::version)) != 1) {
+        if (winners(threads, bucket.read(name).map(ConditionalFileStorage.Content::version)) != 1) {
           return false;
         }
       }
@@ -69,7 +72,7 @@ final class ConditionalWriteProbe {
       if (!(e.getCause() instanceof StoreException failure)) {
         throw new IllegalStateException("cannot test the bucket", e);
       }
-      if (Bucket.status(failure.getCause()) == NOT_IMPLEMENTED) {
+      if (BucketClient.status(failure.getCause()) == NOT_IMPLEMENTED) {
         return false;
       }
       throw failure;

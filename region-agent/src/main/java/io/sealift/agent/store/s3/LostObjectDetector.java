@@ -33,7 +33,10 @@ final class LostObjectDetector {
     T get() throws StoreException;
   }
 
-  /** Creates a detector. {@code trial} checks that the server works in general, by writing and reading a test object. */
+  /**
+   * Creates a detector. {@code trial} checks that the server works in general, by writing and
+   * reading a test object.
+   */
   LostObjectDetector(BucketHealth.Requests trial, InstantSource clock) {
     this.trial = trial;
     this.clock = clock;

@@ -15,7 +15,10 @@ final class ObjectNames {
     return SNAPSHOTS + snapshot + "/";
   }
 
-  /** Returns the name of the empty marker object that shows that a snapshot exists. S3 has no directories, so writers check this marker before they add files. */
+  /**
+   * Returns the name of the empty marker object that shows that a snapshot exists. S3 has no
+   * directories, so writers check this marker before they add files.
+   */
   static String prepared(SnapshotId snapshot) {
     return folder(snapshot) + "prepared";
   }
@@ -28,7 +31,10 @@ final class ObjectNames {
     return folder(snapshot) + StoreLayout.nameOf(file);
   }
 
-  /** Extracts the snapshot id from an object's name. Returns empty unless the object is a file of a snapshot. */
+  /**
+   * Extracts the snapshot id from an object's name. Returns empty unless the object is a file of a
+   * snapshot.
+   */
   static Optional<SnapshotId> snapshotOf(String name) {
     String[] parts = name.split("/", -1);
     return parts.length == 3 && name.startsWith(SNAPSHOTS) && !parts[2].isEmpty()

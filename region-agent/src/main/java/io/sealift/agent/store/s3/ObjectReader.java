@@ -20,7 +20,10 @@ import software.amazon.awssdk.core.exception.SdkException;
 final class ObjectReader implements StoredFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(ObjectReader.class);
 
-  /** The read-ahead factor: each range request asks for this multiple of the bytes that were read sequentially so far. */
+  /**
+   * The read-ahead factor: each range request asks for this multiple of the bytes that were read
+   * sequentially so far.
+   */
   private static final int GROWTH = 16;
 
   /** Reading and discarding this much is cheaper than a new connection. */
@@ -29,7 +32,7 @@ final class ObjectReader implements StoredFile {
   /** Requests a range of the object. Fails if the object is missing. */
   @FunctionalInterface
   interface RangeFetcher {
-    Bucket.ObjectRange get(ByteRange range) throws StoreException;
+    BucketClient.ObjectRange get(ByteRange range) throws StoreException;
   }
 
   private final BucketUrl url;
@@ -38,7 +41,10 @@ final class ObjectReader implements StoredFile {
   private final RangeFetcher ranges;
   private final long lengthBytes;
 
-  /** The open S3 response, which delivers the object's bytes from offset {@link #next} to {@link #end}. */
+  /**
+   * The open S3 response, which delivers the object's bytes from offset {@link #next} to {@link
+   * #end}.
+   */
   private ResponseInputStream<?> body;
 
   private long next;
@@ -53,7 +59,7 @@ final class ObjectReader implements StoredFile {
       RangeFetcher ranges,
       ByteRange first)
       throws StoreException {
-    Bucket.ObjectRange part = unreadable.read(name, first.first(), () -> ranges.get(first));
+    BucketClient.ObjectRange part = unreadable.read(name, first.first(), () -> ranges.get(first));
     this.unreadable = unreadable;
     this.url = url;
     this.name = name;
@@ -76,7 +82,8 @@ final class ObjectReader implements StoredFile {
       throw StoreException.ofSegment(
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
-    // The lost-object detector tracks failures by offset. Pass the end offset, because successfully opening the object at the start offset would reset the failure.
+    // The lost-object detector tracks failures by offset. Pass the end offset, because successfully
+    // opening the object at the start offset would reset the failure.
     unreadable.read(name, position + target.remaining(), () -> fill(target, position));
   }
 
@@ -96,7 +103,8 @@ final class ObjectReader implements StoredFile {
         receive(target);
       } catch (IOException | UncheckedIOException | SdkException e) {
         abort();
-        // Fail only if this call has opened the response stream. A stream from an earlier read is requested again, because servers disconnect a reader that pauses.
+        // Fail only if this call has opened the response stream. A stream from an earlier read is
+        // requested again, because servers disconnect a reader that pauses.
         if (isNew) {
           throw BucketErrors.of("read", url, e);
         }

@@ -33,14 +33,21 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 public final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The socket timeout. It is so short that all three tries of the SDK end before an attempt counts as hung. */
+  /**
+   * The socket timeout. It is so short that all three tries of the SDK end before an attempt counts
+   * as hung.
+   */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-  /** How long an idle connection is kept. It is short, because some routers silently drop a connection after 30 idle seconds. */
+  /**
+   * How long an idle connection is kept. It is short, because some routers silently drop a
+   * connection after 30 idle seconds.
+   */
   private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
   /**
-   * The size of the connection pool. Each open segment holds one connection, but the agent never opens this many.
+   * The size of the connection pool. Each open segment holds one connection, but the agent never
+   * opens this many.
    */
   private static final int MAX_CONNECTIONS = 4096;
 
@@ -97,7 +104,10 @@ public final class S3Clients {
     }
   }
 
-  /** Configures the Apache HTTP client for S3. Unlike the JDK's clients, it tries each address of the server's name in turn. */
+  /**
+   * Configures the Apache HTTP client for S3. Unlike the JDK's clients, it tries each address of
+   * the server's name in turn.
+   */
   private static Apache5HttpClient.Builder http(BucketSettings settings) throws StoreException {
     Apache5HttpClient.Builder http =
         Apache5HttpClient.builder()

@@ -99,8 +99,8 @@ final class ScratchSpace {
   }
 
   /**
-   * Opens a temporary file for caching an object that is being read, and reserves these bytes until it is closed. Empty unless half of
-   * the space stays free for uploads.
+   * Opens a temporary file for caching an object that is being read, and reserves these bytes until
+   * it is closed. Empty unless half of the space stays free for uploads.
    */
   synchronized Optional<FileChannel> newSpareFile(long bytes) {
     try {
@@ -130,7 +130,9 @@ final class ScratchSpace {
     }
   }
 
-  /** Reserves scratch space for a file. Waits until the bytes fit into the limit and onto the disk. */
+  /**
+   * Reserves scratch space for a file. Waits until the bytes fit into the limit and onto the disk.
+   */
   void take(FileOwner user, long bytes, StopSignal stop) throws FailureException {
     if (bytes > limitBytes) {
       throw new StoreException(

@@ -26,7 +26,10 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.FileOwner {
   /** Stores the complete file. */
   @FunctionalInterface
   interface Destination {
-    /** Uploads the segment file to the bucket. If {@code isRepeated} is true, an earlier call may have stored the file already. */
+    /**
+     * Uploads the segment file to the bucket. If {@code isRepeated} is true, an earlier call may
+     * have stored the file already.
+     */
     void put(RequestBody file, boolean isRepeated) throws StoreException;
   }
 

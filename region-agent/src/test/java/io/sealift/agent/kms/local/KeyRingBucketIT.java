@@ -149,7 +149,7 @@ class KeyRingBucketIT extends KmsContract {
   void aLocalRingMovesInAndAStaleOneNeverWins() throws Exception {
     KeyRingLocation local = KeyRingLocation.in(home.resolve("one"));
     WrappedKey older = wrapOnce(agent(local), KeyReference.DEFAULT, OWNER);
-    KeyRingCopy stale = KeyRingCopy.read(place("one"));
+    KeyRingBackupCopy stale = KeyRingBackupCopy.read(place("one"));
     create(kms(), KEY, OWNER);
 
     assertThat(home.resolve("one").toFile().list()).containsExactly("lock");
@@ -158,7 +158,9 @@ class KeyRingBucketIT extends KmsContract {
     stale.restoreTo(local, NOW);
     assertThatThrownBy(
             () ->
-                agent(KeyRingLocation.of(KeySettings.in(home.resolve("one")), bucket::sharedFiles)))
+                agent(
+                    KeyRingLocation.of(
+                        KeyRingSettings.in(home.resolve("one")), bucket::sharedFiles)))
         .hasMessageContaining("keys.vault settings");
     assertThat(customerKeys(kms())).hasSize(1);
 
@@ -182,11 +184,11 @@ class KeyRingBucketIT extends KmsContract {
   @Test
   void aBackupNeedsVaultAndReplacesOnlyADamagedRing() throws Exception {
     WrappedKey wrapped = wrapOnce(kms(), KeyReference.DEFAULT, OWNER);
-    Map<String, byte[]> saved = KeyRingCopy.read(place("one")).files();
+    Map<String, byte[]> saved = KeyRingBackupCopy.read(place("one")).files();
     assertThat(saved).containsOnlyKeys("keys.sealed");
-    assertThatThrownBy(() -> KeyRingCopy.of(saved, KeyRingLocation.in(home)))
+    assertThatThrownBy(() -> KeyRingBackupCopy.of(saved, KeyRingLocation.in(home)))
         .hasMessageContaining("Vault protects it");
-    KeyRingCopy backup = KeyRingCopy.of(saved, place("two"));
+    KeyRingBackupCopy backup = KeyRingBackupCopy.of(saved, place("two"));
 
     vault.seal();
     try {

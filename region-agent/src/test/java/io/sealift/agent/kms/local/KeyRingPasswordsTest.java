@@ -33,7 +33,7 @@ class KeyRingPasswordsTest {
 
   private KeyRingLocation place(Optional<String> command) {
     return KeyRingLocation.of(
-        new KeySettings(
+        new KeyRingSettings(
             home.resolve("keys"),
             home.resolve("etc/password"),
             Optional.empty(),
@@ -73,13 +73,13 @@ class KeyRingPasswordsTest {
   @CsvSource({"true", "false"})
   void aRestoreUsesTheMachinesNewPasswordAndWritesNone(boolean isRingLost) throws Exception {
     KeyRingId id = start(Optional.of("echo old"));
-    Map<String, byte[]> saved = KeyRingCopy.read(place(Optional.of("echo old"))).files();
+    Map<String, byte[]> saved = KeyRingBackupCopy.read(place(Optional.of("echo old"))).files();
     if (isRingLost) {
       Files.delete(home.resolve("keys/keys.sealed"));
     }
 
     KeyRingLocation place = place(Optional.of("echo new"));
-    KeyRingCopy.of(saved, place).restoreTo(place, Instant.EPOCH);
+    KeyRingBackupCopy.of(saved, place).restoreTo(place, Instant.EPOCH);
 
     assertThat(start(Optional.of("echo new"))).isEqualTo(id);
     assertThat(home.toFile().list()).containsExactly("keys");
@@ -111,7 +111,7 @@ class KeyRingPasswordsTest {
     start(Optional.empty());
     byte[] before = Files.readAllBytes(home.resolve("keys/keys.sealed"));
 
-    KeyRingFile format = new KeyRingFile(Optional.empty(), new SecureRandom());
+    KeyRingFileCodec format = new KeyRingFileCodec(Optional.empty(), new SecureRandom());
     KeyRingPasswords passwords = place(Optional.empty()).passwords();
     byte[] after = format.seal(format.open(before, passwords.all()), passwords);
     Files.write(home.resolve("keys/keys.sealed"), after);

@@ -3,7 +3,7 @@ package io.sealift.agent.kms.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.kms.DataKeyPair;
+import io.sealift.agent.kms.GeneratedDataKey;
 import io.sealift.agent.kms.KeyVersionContract;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
@@ -270,7 +270,7 @@ class LocalKmsTest extends KeyVersionContract {
   void theRingFileShowsNothingOfItsKeys() throws Exception {
     Kms kms = kms();
     create(kms, KEY, OWNER);
-    try (DataKeyPair pair = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
+    try (GeneratedDataKey pair = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
       String file = Files.readString(home.resolve("keys/keys.sealed"), StandardCharsets.ISO_8859_1);
 
       assertThat(file).doesNotContain(KEY.value()).doesNotContain(OWNER.value());

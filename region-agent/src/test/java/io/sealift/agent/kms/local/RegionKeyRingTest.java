@@ -4,18 +4,18 @@ import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.GeneratedDataKey;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.ManualTime;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.model.release.NewerReleaseException;
@@ -23,7 +23,7 @@ import io.sealift.model.release.ReleaseNumber;
 import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.message.KeyDescription;
-import io.sealift.protocol.message.KeyRingFindings.MissingKey;
+import io.sealift.protocol.message.KeyRingDifferences.MissingKey;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskHeader;
@@ -53,7 +53,7 @@ class RegionKeyRingTest {
   private static final KeyId KEY = new KeyId("key-a");
   private static final KeyId LATER = new KeyId("key-b");
   private static final EncryptionContext CONTEXT =
-      new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-1"));
+      new EncryptionContext(REGION, new SnapshotId("s-1"), new DataKeyId("c-1"));
 
   @TempDir private Path home;
   private final ManualTime clock = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
@@ -140,7 +140,7 @@ class RegionKeyRingTest {
   }
 
   private WrappedKey wrap(KeyReference key) throws KmsException {
-    try (DataKeyPair pair = kms.generateDataKey(key, OWNER, CONTEXT)) {
+    try (GeneratedDataKey pair = kms.generateDataKey(key, OWNER, CONTEXT)) {
       return pair.wrapped();
     }
   }

@@ -14,7 +14,7 @@ import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.ManualTime;
-import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingBackupCopy;
 import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.testing.LoneKms;
@@ -118,7 +118,7 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void olderKeysStillOpenButAnOlderRingOpensNoNewOnes() throws Exception {
     WrappedKey older = wrapOnce(withoutVault(), KeyReference.DEFAULT, OWNER);
-    KeyRingCopy stolen = KeyRingCopy.read(KeyRingLocation.in(home));
+    KeyRingBackupCopy stolen = KeyRingBackupCopy.read(KeyRingLocation.in(home));
 
     Kms kms = kms();
     WrappedKey newer = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
@@ -184,7 +184,7 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void anOlderBackupCountsAsNoneAndReplacesNoRingUnderAnotherKey() throws Exception {
     withoutVault();
-    KeyRingCopy older = KeyRingCopy.read(KeyRingLocation.in(home));
+    KeyRingBackupCopy older = KeyRingBackupCopy.read(KeyRingLocation.in(home));
 
     assertThat(ring("contract").copy().orElseThrow().state()).isNotEqualTo(older.state());
     KeyRingLocation wrong = KeyRingLocation.of(vault.keys("wrong", home), Optional::empty);

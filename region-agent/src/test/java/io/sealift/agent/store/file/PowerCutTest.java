@@ -5,7 +5,7 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.store.AttemptFile;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.testing.RealDisk;
 import io.sealift.model.AttemptId;
 import io.sealift.model.RandomIdSource;
@@ -120,8 +120,9 @@ class PowerCutTest {
 
   @Test
   void aStoreKeepsItsIdFromItsFirstSecond() throws Exception {
-    StoreMarker marker =
-        StoreMarker.open(new DirectoryLocation(disk), new RegionId("north"), new RandomIdSource());
+    StoreIdentityFile marker =
+        StoreIdentityFile.open(
+            new DirectoryLocation(disk), new RegionId("north"), new RandomIdSource());
 
     cutPower();
     assertThat(new DirectoryLocation(afterwards).identity()).contains(marker.identity());

@@ -3,10 +3,10 @@ package io.sealift.agent.store.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.store.StoreAdmission;
-import io.sealift.agent.store.StoreAdmission.Verdict;
+import io.sealift.agent.store.StoreAcceptanceTracker;
+import io.sealift.agent.store.StoreAcceptanceTracker.Verdict;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.model.AgentId;
 import io.sealift.model.ClusterId;
 import io.sealift.model.RandomIdSource;
@@ -32,14 +32,14 @@ class StoreMarkerTest {
 
   @TempDir Path directory;
 
-  private static StoreMarker open(Path root) throws StoreException {
-    return StoreMarker.open(new DirectoryLocation(root), NORTH, new RandomIdSource());
+  private static StoreIdentityFile open(Path root) throws StoreException {
+    return StoreIdentityFile.open(new DirectoryLocation(root), NORTH, new RandomIdSource());
   }
 
   @Test
   void aStoreKeepsItsIdAndItsCluster() throws Exception {
     Path root = directory.resolve("not/there/yet");
-    StoreMarker first = open(root);
+    StoreIdentityFile first = open(root);
     assertThat(first.identity().clusterId()).isEmpty();
 
     StoreIdentity accepted = new StoreIdentity(first.identity().storeId(), Optional.of(CLUSTER));
@@ -54,7 +54,9 @@ class StoreMarkerTest {
   void aStoreBelongsToOneRegion() throws Exception {
     open(directory);
     assertThatThrownBy(
-            () -> StoreMarker.open(new DirectoryLocation(directory), SOUTH, new RandomIdSource()))
+            () ->
+                StoreIdentityFile.open(
+                    new DirectoryLocation(directory), SOUTH, new RandomIdSource()))
         .hasMessage("cannot use %s as region south's store: it is region north's store", directory);
   }
 
@@ -106,7 +108,7 @@ class StoreMarkerTest {
   @Test
   void anAgentLearnsWhetherItsStoreIsTheRegions() throws Exception {
     StoreIdentity mine = new StoreIdentity(new StoreId("st-1"), Optional.of(CLUSTER));
-    StoreAdmission admission = new StoreAdmission(NORTH, mine);
+    StoreAcceptanceTracker admission = new StoreAcceptanceTracker(NORTH, mine);
     assertThat(admission.await(Duration.ZERO)).isEqualTo(Verdict.UNKNOWN);
 
     admission.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), CLUSTER));

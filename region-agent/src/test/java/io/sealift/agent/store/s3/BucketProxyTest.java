@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.file.DirectoryLocation;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.model.AgentId;
@@ -15,7 +15,7 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.model.WriteRefusal;
+import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.message.SegmentFileName;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +37,7 @@ class BucketProxyTest {
   @TempDir private Path directory;
   private HttpServer proxy;
   private BucketSettings settings;
-  private Bucket bucket;
+  private BucketClient bucket;
   private volatile int maxBytes = 100_000;
   private volatile int status = 200;
 
@@ -57,7 +57,7 @@ class BucketProxyTest {
             new BucketUrl("images", ""),
             URI.create("http://localhost:" + proxy.getAddress().getPort()),
             Files.writeString(directory.resolve("credentials"), S3Server.credentials("any")));
-    bucket = new Bucket(settings, new SimpleMeterRegistry());
+    bucket = new BucketClient(settings, new SimpleMeterRegistry());
   }
 
   @AfterEach
@@ -105,14 +105,14 @@ class BucketProxyTest {
 
     health.check(() -> {});
 
-    assertThat(health.refusal()).contains(WriteRefusal.DENIED);
+    assertThat(health.refusal()).contains(WriteFailureCause.DENIED);
     assertThat(health.problem()).isEmpty();
     health.requireReadable();
     assertThatThrownBy(health::requireWritable).hasMessageContaining("its rights");
 
     status = 507;
     health.check(() -> {});
-    assertThat(health.refusal()).contains(WriteRefusal.FULL);
+    assertThat(health.refusal()).contains(WriteFailureCause.FULL);
 
     status = 200;
     health.check(() -> {});
@@ -121,7 +121,8 @@ class BucketProxyTest {
 
   @Test
   void anAgentCanOpenAStoreInABucketThatRefusesWrites() throws Exception {
-    StoreMarker.open(new DirectoryLocation(directory), new RegionId("south"), new RandomIdSource());
+    StoreIdentityFile.open(
+        new DirectoryLocation(directory), new RegionId("south"), new RandomIdSource());
     byte[] marker = Files.readAllBytes(directory.resolve("store.json"));
     proxy.removeContext("/");
     proxy.createContext(
@@ -144,7 +145,7 @@ class BucketProxyTest {
 
       SegmentStore store = location.open(0);
       assertThat(store.checkHealth()).isTrue();
-      assertThat(store.writeRefusal()).contains(WriteRefusal.DENIED);
+      assertThat(store.writeRefusal()).contains(WriteFailureCause.DENIED);
     }
   }
 

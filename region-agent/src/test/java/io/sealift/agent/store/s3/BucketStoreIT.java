@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.ReferencedFiles;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.SegmentStoreContract;
@@ -13,7 +14,6 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.agent.store.SweepRules;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
@@ -92,7 +92,7 @@ class BucketStoreIT extends SegmentStoreContract {
             .getBytes(StandardCharsets.UTF_8));
     return new BucketStore(
         location,
-        new Bucket(settings(), meters),
+        new BucketClient(settings(), meters),
         true,
         new ScratchSpace(scratch(), settings().scratchBytes(), 0));
   }
@@ -150,7 +150,7 @@ class BucketStoreIT extends SegmentStoreContract {
   @Test
   void anEmptiedBucketReportsNothingAsMissingOrDeleted() throws Exception {
     SegmentStore store = open();
-    try (Bucket bucket = new Bucket(settings(), meters)) {
+    try (BucketClient bucket = new BucketClient(settings(), meters)) {
       bucket.delete(StoreLayout.MARKER);
     }
 
@@ -239,7 +239,8 @@ class BucketStoreIT extends SegmentStoreContract {
     List<SnapshotId> reported = new ArrayList<>();
     AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
     Runnable sweeper =
-        store.sweeper(new SweepRules(named, reported::addAll, Duration.ofMinutes(10), now::get));
+        store.sweeper(
+            new OrphanFilePolicy(named, reported::addAll, Duration.ofMinutes(10), now::get));
     double before = requests("ListObjectsV2");
 
     for (int sweep = 0; sweep < 180; sweep++) {
@@ -275,7 +276,7 @@ class BucketStoreIT extends SegmentStoreContract {
     }
     assertThat(requests("GetObject") - before).isEqualTo(1);
 
-    try (Bucket bucket = new Bucket(settings(), meters)) {
+    try (BucketClient bucket = new BucketClient(settings(), meters)) {
       bucket.delete(ObjectNames.segment(SNAPSHOT, FILE));
     }
     assertFails(() -> store.open(SNAPSHOT, FILE), FailureCode.SOURCE_CORRUPT, "is missing");
@@ -307,7 +308,7 @@ class BucketStoreIT extends SegmentStoreContract {
   @Test
   void aBucketOfAnOlderFormatIsRefusedAlsoWithoutItsMarker() throws Exception {
     BucketSettings settings = server.bucket("older");
-    try (Bucket objects = new Bucket(settings, meters)) {
+    try (BucketClient objects = new BucketClient(settings, meters)) {
       String manifest = "snapshots/s-1/manifest.json";
       objects.write(
           manifest,

@@ -5,7 +5,7 @@ import io.sealift.app.Sealift;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.trial.TrialCluster;
-import io.sealift.app.trial.TrialSettings;
+import io.sealift.app.trial.TrialClusterSettings;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -47,10 +47,10 @@ public final class BenchCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final long POLL_MILLIS = 20;
 
-  private final TrialSettings plan;
+  private final TrialClusterSettings plan;
   private TrialCluster cluster;
 
-  private BenchCluster(TrialSettings plan) throws IOException, InterruptedException {
+  private BenchCluster(TrialClusterSettings plan) throws IOException, InterruptedException {
     this.plan = plan;
     this.cluster = run(plan);
   }
@@ -63,7 +63,8 @@ public final class BenchCluster implements AutoCloseable {
   /** Like {@link #start(Path)}, but uses an existing Kafka if its addresses are given. */
   public static BenchCluster start(Path directory, Optional<String> kafkaServers)
       throws IOException, InterruptedException {
-    return new BenchCluster(new TrialSettings(directory, List.of(SOURCE, TARGET), kafkaServers));
+    return new BenchCluster(
+        new TrialClusterSettings(directory, List.of(SOURCE, TARGET), kafkaServers));
   }
 
   /** Stops the cluster but keeps its files, so that it does not disturb other measurements. */
@@ -88,7 +89,8 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   /** Starts the cluster. A failure needs no cleanup, because it ends the whole program. */
-  private static TrialCluster run(TrialSettings plan) throws IOException, InterruptedException {
+  private static TrialCluster run(TrialClusterSettings plan)
+      throws IOException, InterruptedException {
     try {
       TrialCluster cluster =
           TrialCluster.start(

@@ -2,11 +2,11 @@ package io.sealift.benchmark.scale;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.message.TaskMessageFactory;
-import io.sealift.coordinator.decision.message.TaskTickets;
+import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -44,11 +44,11 @@ final class BrokerlessEngine {
   private final JsonMessageCodec<Entity> entities = JsonMessageCodec.of(Entity.class);
   private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
   private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
-  private final JobDecider decider;
+  private final EngineDecider decider;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
   BrokerlessEngine(EnginePolicy policy) {
-    this.decider = new JobDecider(policy, ids, ENTRIES.verifier());
+    this.decider = new EngineDecider(policy, ids, ENTRIES.verifier());
     decider.ownershipClaimed(new Changes(state, now), now);
   }
 
@@ -102,7 +102,8 @@ final class BrokerlessEngine {
   private List<TaskMessage> written(Changes changes) throws IOException {
     decider.advance(changes, now);
     changes.records().values().forEach(record -> record.ifPresent(entities::encode));
-    TaskTickets tickets = new TaskTickets(signer::sign, signer.now(), EnginePolicy.TICKET_VALIDITY);
+    TaskTicketIssuer tickets =
+        new TaskTicketIssuer(signer::sign, signer.now(), EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory writer = new TaskMessageFactory(state, tickets, ENTRIES);
     List<TaskMessage> published = new ArrayList<>();
     changes.tasks().forEach(task -> writer.of(task).ifPresent(published::add));

@@ -2,9 +2,9 @@ package io.sealift.benchmark.scale;
 
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -86,7 +86,7 @@ final class StubAgents {
                   plan ->
                       new PreparedSnapshot(
                           plan.snapshotId(),
-                          new SealId(SealId.PREFIX + "%020d".formatted(++attempts)),
+                          new DataKeyId(DataKeyId.PREFIX + "%020d".formatted(++attempts)),
                           new WrappedKey(new KeyId(KeyId.PREFIX + "bench"), 1, HASH)))
               .toList());
     }

@@ -89,8 +89,8 @@ class ArchitectureTest {
   void onlyRareDecisionsVisitAllEntitiesOfAKind() {
     Set<String> scans =
         Set.of(
-            "Entities.all",
-            "Entities.entities",
+            "EntityLookup.all",
+            "EntityLookup.entities",
             "ClusterState.all",
             "ClusterState.entities",
             "OpenWorkIndex.openTargets");
@@ -109,11 +109,12 @@ class ArchitectureTest {
                         call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
         .containsOnly(
             "AccessKeyResources.versions", // One account's versions, when its key is changed.
-            "AccountRules.isAdministeredWith", // Accounts, until it finds an administrator.
+            "AccountCommandValidator.isAdministeredWith", // Accounts, until it finds an
+                                                          // administrator.
             "EngineTime.after", // Tasks, once at a takeover.
-            "JoinedMachineKeys.accounts", // Accounts, when a region is replaced or removed.
-            "KeyDirectives.all", // Keys, once at a takeover.
-            "KeyDirectives.changed", // Regions, at each step of a restore.
+            "JoinedMachineAccessKeys.accounts", // Accounts, when a region is replaced or removed.
+            "KeyDirectiveFactory.all", // Keys, once at a takeover.
+            "KeyDirectiveFactory.changed", // Regions, at each step of a restore.
             "JournalLossDetector.suspend", // Everything, once for each loss.
             "VersionNumbering.hasReadAll", // Regions, for a new version after a restore.
             "RegionDecider.matching", // Tasks and others, when a region is removed.
@@ -132,12 +133,12 @@ class ArchitectureTest {
                 .map(JavaClass::getSimpleName))
         .containsOnly(
             "StrictJson",
-            "JsonBody", // This one and the next two require an object first.
+            "JsonRequestParser", // This one and the next two require an object first.
             "JsonMessageCodec",
             "ManifestCodec",
             "KeyFilter", // This one and the next ones check for null.
             "RpcParameters",
-            "PeerJson",
+            "ForwardCompatibleJson",
             "SealedBackup");
   }
 

@@ -108,6 +108,9 @@ class ConstantTimeTest {
                 .map(unit -> unit.getOwner().getSimpleName())
                 .filter(name -> name.endsWith("Authenticator")))
         .contains(
-            "Authenticator", "RecordAuthenticator", "SessionAuthenticator", "TokenAuthenticator");
+            "Authenticator",
+            "KafkaRecordAuthenticator",
+            "SessionAuthenticator",
+            "TokenAuthenticator");
   }
 }

@@ -16,17 +16,17 @@ class PrivilegeRulesTest {
   /** The classes of commands that open paths themselves, after the reason why root may do that. */
   private static final String CHECKED =
       """
-      from SymlinkSafeFile: Checksum DiskFile DiskSource ImageInspector ConcatenatedInputStream NbdInputServer QemuImageLock
-      from PathConverter: ExportOutput StagedDisks OutputDevice PartialExportFile FileReplacement SocketFile
+      from SymlinkSafeFile: Checksum DiskFile DiskFileRange ImageInspector ConcatenatedInputStream NbdInputServer QemuImageLock
+      from PathConverter: ExportOutputOptions DiskCreationTransaction BlockDeviceWriter PartialExportFile FilePermissionCopier SocketFile
       from PathConverter: DemoCommand DemoImage DemoScenario TrialDirectoryGuard VmDiskFile
-      after RootPathChecks: ClusterFinder ClusterStatusLock SiteLoginStore KafkaOptions SavedSites
-      after RootPathChecks: Download DownloadDirectory NativeCodeCheck PartialDownload
-      in the checked cache: FollowCache HookPlatform ImageFollow IncusPlatform OciRegistryPlatform TarFile
+      after RootPathChecks: ClusterFinder ClusterStatusLock SiteLoginStore KafkaAdminOptions KnownSitesCache
+      after RootPathChecks: ResumableDownload DownloadDirectory NativeTempDirectoryCheck PartialDownload
+      in the checked cache: FollowDiskCache HookScriptPlatform ImageFollowCommand IncusPlatform OciRegistryPlatform TarFile
       in a checked site, or as its user: BrokerStorage FreePort JournalRestorer KnownClientAddresses
       in a checked site, or as its user: MachineLayout Role BackedUpSiteFiles SettingsFile
-      new temporary files: PrivateNbdServer QemuImg StoreSettingsChange StoredBackups ImportWorkspace
-      in /etc, /proc or /sys: BlockDevice DoctorCommand FollowTimers HostName OutageTracker LocalRegionFinder
-      in /etc, /proc or /sys: ProxmoxFiles SystemdServices
+      new temporary files: SingleClientNbdServer QemuImg StoreSettingsChange BackupDownloader ImportWorkspace
+      in /etc, /proc or /sys: BlockDevice DoctorCommand SystemdFollowTimers HostName OutageTracker LocalRegionFinder
+      in /etc, /proc or /sys: ProxmoxConfigReader SystemdServices
       in the build or installation: BillOfMaterials ClassTraining ManPages
       """;
 
@@ -67,8 +67,8 @@ class PrivilegeRulesTest {
             "ServiceUser",
             "AtomicFile", // This one and the next two ask RootPathChecks first.
             "Directories",
-            "NativeCodeCheck",
-            "FileReplacement", // This one and the next have their paths from PathConverter.
+            "NativeTempDirectoryCheck",
+            "FilePermissionCopier", // This one and the next have their paths from PathConverter.
             "SocketFile",
             "LoginPrinter"); // Standard output, which is open already.
   }
@@ -81,7 +81,7 @@ class PrivilegeRulesTest {
             "ActingUser",
             "Subprocesses",
             "JoinCommand", // This one and the next: root's login.
-            "ServerInit",
+            "ServerInitCommand",
             "MachineLayout", // Settings, and directories below those of root.
             "PasswordCommand", // The credentials of systemd.
             "RestoreContext", // This one and the next: the backups that the user has named.

@@ -3,12 +3,12 @@ package io.sealift.system.attack;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
-import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
-import io.sealift.agent.transfer.BlockPath;
-import io.sealift.agent.transfer.SegmentBody;
+import io.sealift.agent.transfer.BlockPortUrlPath;
+import io.sealift.agent.transfer.SegmentResponseBody;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
@@ -129,18 +129,19 @@ final class HostileSite implements AutoCloseable {
   }
 
   void fetchKey() throws FailureException {
-    new SourceClient(signer, keys, certificate.keyManagers())
+    new SourceControlPortClient(signer, keys, certificate.keyManagers())
         .request(source, task.grantTicket(), disk().sealId(), new Traces().begin(), StopSignal.NONE)
         .close();
   }
 
   /** Keeps its connection for the next call. */
   void fetchBlock() throws FailureException {
-    try (SegmentBody body =
+    try (SegmentResponseBody body =
         blocks.pull(
             source,
             new BlockClient.RangeRequest(
-                BlockPath.of(BlockPath.Kind.SEGMENTS, disk().snapshotId(), task.segment()),
+                BlockPortUrlPath.of(
+                    BlockPortUrlPath.Kind.SEGMENTS, disk().snapshotId(), task.segment()),
                 List.of(new ByteRange(0, 16)),
                 task.pullTicket()),
             StopSignal.NONE)) {

@@ -1,7 +1,7 @@
 package io.sealift.system.attack;
 
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.protocol.view.HostProof;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.cluster.TransferFrames;
 import java.util.List;
@@ -25,35 +25,37 @@ record ProofAttacks(Scene scene) {
     SiteAgent agent = SiteAgent.of(scene, scene.name("region"));
     SiteAgent other = SiteAgent.of(scene, scene.name("other"));
     AccessKey key = scene.alice.key();
-    HostProof alices = agent.proof(scene.alice);
+    HostAccessKeyProof alices = agent.proof(scene.alice);
     tally.control("Alice's list", list(agent, alices.text()));
     tally.control("her list elsewhere", list(other, other.proof(scene.alice).text()));
     for (String path : READS) {
       tally.control("Alice's read", read(agent, alices.text(), path));
     }
-    Map<String, HostProof> proofs = new TreeMap<>();
-    proofs.put("no signature", new HostProof(key.id(), agent.challenge(), "AAAA"));
+    Map<String, HostAccessKeyProof> proofs = new TreeMap<>();
+    proofs.put("no signature", new HostAccessKeyProof(key.id(), agent.challenge(), "AAAA"));
     proofs.put(
         "Bob's signature",
-        new HostProof(key.id(), agent.challenge(), agent.proof(scene.bob).signature()));
+        new HostAccessKeyProof(key.id(), agent.challenge(), agent.proof(scene.bob).signature()));
     proofs.put(
         "the public key as the secret",
-        HostProof.of(
-            new AccessKey(key.id(), HostProof.publicKeyOf(key.secret())),
+        HostAccessKeyProof.of(
+            new AccessKey(key.id(), HostAccessKeyProof.publicKeyOf(key.secret())),
             agent.region(),
             agent.challenge()));
     proofs.put(
         "an old signature for a new challenge",
-        new HostProof(
+        new HostAccessKeyProof(
             key.id(), SiteAgent.of(scene, scene.name("region")).challenge(), alices.signature()));
     proofs.put("a proof that another region got", other.proof(scene.alice));
     proofs.put(
         "a challenge that another region passed on",
-        HostProof.of(key, other.region(), agent.challenge()));
-    proofs.put("another agent's challenge", HostProof.of(key, agent.region(), other.challenge()));
-    proofs.put("a challenge of the host", HostProof.of(key, agent.region(), "1.00"));
-    proofs.put("a later challenge", HostProof.of(key, agent.region(), "9" + agent.challenge()));
-    for (Map.Entry<String, HostProof> proof : proofs.entrySet()) {
+        HostAccessKeyProof.of(key, other.region(), agent.challenge()));
+    proofs.put(
+        "another agent's challenge", HostAccessKeyProof.of(key, agent.region(), other.challenge()));
+    proofs.put("a challenge of the host", HostAccessKeyProof.of(key, agent.region(), "1.00"));
+    proofs.put(
+        "a later challenge", HostAccessKeyProof.of(key, agent.region(), "9" + agent.challenge()));
+    for (Map.Entry<String, HostAccessKeyProof> proof : proofs.entrySet()) {
       String text = proof.getValue().text();
       tally.attack(proof.getKey(), list(agent, text), 401);
       for (String path : READS) {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.SitesJson;
+import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.protocol.view.HostProof;
 import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
 import java.net.URI;
@@ -27,8 +27,8 @@ record SiteAgent(RegionId region, Server server, String challenge) {
     return new SiteAgent(site.region(), server, greeting.required("challenge").asText());
   }
 
-  HostProof proof(User user) {
-    return HostProof.of(user.key(), region, challenge);
+  HostAccessKeyProof proof(User user) {
+    return HostAccessKeyProof.of(user.key(), region, challenge);
   }
 
   Call post(String proof, String path, String body) {

@@ -20,9 +20,9 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.harness.Role;
 import java.io.ByteArrayOutputStream;
@@ -107,7 +107,8 @@ final class HostileAgent {
               .replace(decoy.path("imageId").asText(), "m-" + random)
               .replace(decoy.path("name").toString(), '"' + name + '"')
               .replace("\"number\":1", "\"number\":" + number);
-      assertThat(CatalogEntry.parse(new CatalogText(entry)).image().orElseThrow().version())
+      assertThat(
+              CatalogEntry.parse(new SerializedCatalogEntry(entry)).image().orElseThrow().version())
           .satisfies(version -> assertThat(version.number()).isEqualTo(number))
           .satisfies(version -> assertThat(version.nameId().name()).isEqualTo(name));
       EncryptionContext context = new EncryptionContext(genuine.region(), id, genuine.sealId());
@@ -119,7 +120,7 @@ final class HostileAgent {
               keys.wrap(KeyReference.DEFAULT, new AccountId("administrator"), context, key),
               genuine.segments(),
               SealedField.of(genuine.openHashes(key), key, id, Salts.generate()),
-              SealedField.of(new CatalogText(entry), key, id, Salts.generate()));
+              SealedField.of(new SerializedCatalogEntry(entry), key, id, Salts.generate()));
       Files.write(directory.resolve("manifest.json"), ManifestCodec.encode(manifest, key));
     }
     Files.move(directory, cluster.files(region, id.value()).directory());

@@ -9,7 +9,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaCommandSender;
 import io.sealift.coordinator.engine.RequestAuthenticator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Operation;
@@ -82,7 +82,7 @@ class JobEngineIT {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
-      ClusterView view = new ClusterView();
+      ClusterStateReplica view = new ClusterStateReplica();
       try (KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
           TopicReader reader =
               TopicReader.fromBeginning(
@@ -315,7 +315,7 @@ class JobEngineIT {
       try (TestEngine engine = engine(kafka, "coordinator-1")) {
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
       }
-      ClusterView view = new ClusterView();
+      ClusterStateReplica view = new ClusterStateReplica();
       try (TestEngine engine = engine(kafka, "coordinator-1", Set.of(REGION, ADDED));
           KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
           TopicReader reader =
@@ -373,7 +373,7 @@ class JobEngineIT {
 
   /** Starts another engine, which decides the command. */
   private void decide(KafkaSettings kafka, Command command) throws Exception {
-    ClusterView view = new ClusterView();
+    ClusterStateReplica view = new ClusterStateReplica();
     try (KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
         TopicReader reader =
             TopicReader.fromBeginning(

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.backup.HeadOfficeBackup;
-import io.sealift.coordinator.backup.JournalTopic;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource;
+import io.sealift.coordinator.backup.JournalTopicClient;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.net.kafka.KafkaSettings;
@@ -62,7 +62,7 @@ class JournalBackupIT {
 
   /** Does the work of a coordinator, because none would start in this state. */
   private static void assertNoBackup(CoordinatorFiles files, KafkaSettings kafka, String reason) {
-    var source = new HeadOfficeBackup(files, new JournalTopic(kafka), Map::of);
+    var source = new HeadOfficeBackupSource(files, new JournalTopicClient(kafka), Map::of);
     assertThatThrownBy(
             () -> source.withJournal(source.parts()).writeTo(OutputStream.nullOutputStream()))
         .hasMessageContaining(reason);

@@ -8,13 +8,13 @@ import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.engine.AppendRefusedException;
 import io.sealift.coordinator.engine.JobJournal;
 import io.sealift.coordinator.engine.JobJournalContract;
+import io.sealift.coordinator.engine.JournalAccessLostException;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
-import io.sealift.coordinator.engine.JournalLostException;
 import io.sealift.coordinator.engine.KafkaJobJournal;
 import io.sealift.coordinator.engine.Outbox;
 import io.sealift.coordinator.engine.UnusableJournalException;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -81,7 +81,8 @@ class KafkaJobJournalIT extends JobJournalContract {
   /** A journal with the reader that it needs. */
   private final class FollowedJournal implements JobJournal {
     final List<Long> read = new CopyOnWriteArrayList<>();
-    private final JournalFollower follower = new JournalFollower(new ClusterView(), entity -> {});
+    private final JournalFollower follower =
+        new JournalFollower(new ClusterStateReplica(), entity -> {});
     private final TopicReader reader =
         TopicReader.fromBeginning(
             kafka,
@@ -95,13 +96,13 @@ class KafkaJobJournalIT extends JobJournalContract {
         new KafkaJobJournal(kafka, follower, mark(), Clock.systemUTC());
 
     @Override
-    public ClaimResult claim(String coordinatorId) throws JournalLostException {
+    public ClaimResult claim(String coordinatorId) throws JournalAccessLostException {
       return journal.claim(coordinatorId);
     }
 
     @Override
     public void append(Map<String, Optional<Entity>> records, Outbox outbox)
-        throws AppendRefusedException, JournalLostException {
+        throws AppendRefusedException, JournalAccessLostException {
       journal.append(records, outbox);
     }
 
@@ -137,7 +138,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   @Test
   void aViewGetsATransactionInOneStepEvenIfItNeedsSeveralPolls() throws Exception {
     Map<String, Optional<Entity>> many = garbage(12_000);
-    ClusterView view = new ClusterView();
+    ClusterStateReplica view = new ClusterStateReplica();
     Set<Integer> sizes = ConcurrentHashMap.newKeySet();
     JournalFollower follower =
         new JournalFollower(view, entity -> sizes.add(view.read(ClusterState::size)));

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaCommandSender;
 import io.sealift.coordinator.engine.RequestAuthenticator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.model.IdSource;
@@ -58,15 +58,15 @@ class LateCommandIT {
           }
           return ids.next();
         };
-    Supplier<JobDecider> deciders =
+    Supplier<EngineDecider> deciders =
         () ->
-            new JobDecider(
+            new EngineDecider(
                 TestPolicies.defaults(Set.of(REGION)), slowIds, TestSigner.SIGNER.verifier());
     RequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
-      ClusterView view = new ClusterView();
+      ClusterStateReplica view = new ClusterStateReplica();
       try (TestEngine engine =
               TestEngine.start(directory, kafka, "coordinator-1", deciders, health, authenticator);
           KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.client.RestFailure;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
-import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.harness.Role;
 import java.lang.management.ManagementFactory;
@@ -67,7 +67,7 @@ class RestingAgentsIT {
       awaitSouth(cluster, true);
       awaitTakers(before + TAKERS - 1);
 
-      RecentLog.OF_PROCESS.add("at rest with token=PLANTED");
+      RecentLogBuffer.OF_PROCESS.add("at rest with token=PLANTED");
       String logs = "/v1/regions/" + JvmCluster.SOUTH + "/logs";
       client.post(logs);
       assertThat(

@@ -17,9 +17,9 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.client.ClientSettings;
+import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.WrappedKey;
@@ -263,7 +263,7 @@ class SealedCopyIT {
           new EncryptionContext(
               region,
               new SnapshotId(snapshot.getKey()),
-              new SealId(prepared.path("sealId").asText()));
+              new DataKeyId(prepared.path("sealId").asText()));
       try (DataKey key =
           kms.unwrap(
               new WrappedKey(

@@ -2,7 +2,7 @@ package io.sealift.system.cluster;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.CoordinatorAudit;
-import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
@@ -11,7 +11,7 @@ import io.sealift.coordinator.engine.OutboxMessageFactory;
 import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.model.AccountId;
@@ -65,9 +65,9 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
       KafkaHealth health,
       RequestAuthenticator authenticator)
       throws IOException {
-    Supplier<JobDecider> deciders =
+    Supplier<EngineDecider> deciders =
         () ->
-            new JobDecider(
+            new EngineDecider(
                 TestPolicies.defaults(regions), new RandomIdSource(), TestSigner.SIGNER.verifier());
     return start(directory, kafka, id, deciders, health, authenticator);
   }
@@ -76,12 +76,12 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
       Path directory,
       KafkaSettings kafka,
       String id,
-      Supplier<JobDecider> deciders,
+      Supplier<EngineDecider> deciders,
       KafkaHealth health,
       RequestAuthenticator authenticator)
       throws IOException {
     IdSource ids = new RandomIdSource();
-    JournalFollower journal = new JournalFollower(new ClusterView(), entity -> {});
+    JournalFollower journal = new JournalFollower(new ClusterStateReplica(), entity -> {});
     AuditTrail trail =
         new AuditTrail(
             new AuditTrail.Destinations(line -> {}),

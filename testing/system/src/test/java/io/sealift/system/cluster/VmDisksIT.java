@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.nbd.NbdServer;
-import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.remote.RemoteImagePool;
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.serve.NbdDisks;
+import io.sealift.client.serve.ImageNbdExports;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
@@ -39,7 +39,7 @@ class VmDisksIT {
   private final ClusterClient owner;
   private final ClusterClient host;
   private final String socket;
-  private final RemoteImages served;
+  private final RemoteImagePool served;
   private final NbdServer server;
 
   VmDisksIT(SharedCluster cluster, @TempDir Path work) throws Exception {
@@ -53,12 +53,12 @@ class VmDisksIT {
     host = owner.withPullKey(cluster.account(), SOUTH);
     socket = file("nbd");
     served =
-        new RemoteImages(
+        new RemoteImagePool(
             new SiteRequestRouter(host.rest(), Map.of(), UserMessages.to(line -> {})),
             SOUTH,
             image -> !image.name().equals("hidden"),
             UserMessages.to(line -> {}));
-    server = NbdServer.start(Path.of(socket), Optional.empty(), new NbdDisks(served));
+    server = NbdServer.start(Path.of(socket), Optional.empty(), new ImageNbdExports(served));
   }
 
   @AfterAll

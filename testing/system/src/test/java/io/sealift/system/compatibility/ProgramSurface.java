@@ -10,7 +10,7 @@ import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.protocol.message.KeyTestRequest;
-import io.sealift.protocol.message.SegmentTransfer;
+import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SiteImage;
@@ -124,7 +124,7 @@ final class ProgramSurface {
     types.put("ticket", TransferTicket.class);
     types.put("grant", SealedGrant.class);
     types.put("key-trial", KeyTestRequest.class);
-    Stream.of(HostApi.class, SegmentTransfer.class)
+    Stream.of(HostApi.class, SegmentTransferHandshake.class)
         .flatMap(api -> Stream.of(api.getClasses()))
         .filter(Class::isRecord)
         .forEach(body -> types.put("host/" + StrictJson.nameOf(body), body));

@@ -3,7 +3,7 @@ package io.sealift.system.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.ComposeCluster;
@@ -57,8 +57,8 @@ class ComposeDashboardsIT {
             .put("hasTimer", false);
     user.client()
         .call(
-            FollowApi.REPORT_HOST,
-            StrictJson.mapper().convertValue(host, FollowApi.HostReport.class));
+            HostReportApi.REPORT_HOST,
+            StrictJson.mapper().convertValue(host, HostReportApi.HostReport.class));
     List<String> silent = new ArrayList<>(queries(jobId));
     Awaitility.await()
         .atMost(ComposeCluster.TIMEOUT)

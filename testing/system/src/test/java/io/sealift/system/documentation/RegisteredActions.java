@@ -1,12 +1,12 @@
 package io.sealift.system.documentation;
 
-import io.sealift.coordinator.alibaba.ecs.EcsServices;
-import io.sealift.coordinator.alibaba.kms.KmsServices;
+import io.sealift.coordinator.alibaba.ecs.EcsActionContext;
+import io.sealift.coordinator.alibaba.kms.KmsActionContext;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
-import io.sealift.coordinator.api.ApiActions;
+import io.sealift.coordinator.api.RpcActionRegistryFactory;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.RandomIdSource;
@@ -17,16 +17,16 @@ public final class RegisteredActions {
   private RegisteredActions() {}
 
   public static RpcActionRegistry all() {
-    ClusterView view = new ClusterView();
-    EcsServices ecs =
-        new EcsServices(
+    ClusterStateReplica view = new ClusterStateReplica();
+    EcsActionContext ecs =
+        new EcsActionContext(
             view,
             new ProgressAggregator(),
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
             new RandomIdSource());
-    KmsServices kms = new KmsServices(view, new CompletionWaiter(view), Optional.empty());
+    KmsActionContext kms = new KmsActionContext(view, new CompletionWaiter(view), Optional.empty());
 
-    return ApiActions.of(ecs, kms);
+    return RpcActionRegistryFactory.of(ecs, kms);
   }
 }

@@ -2,7 +2,7 @@ package io.sealift.system.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.runtime.file.Directories;
 import io.sealift.system.cluster.FileTree;
 import io.sealift.system.harness.ProcessCluster;
@@ -243,16 +243,16 @@ final class FaultyCluster implements AutoCloseable {
     return directory.resolve("regions").resolve(region).resolve("store");
   }
 
-  KeySettings keyRing(String region) {
+  KeyRingSettings keyRing(String region) {
     Path site = store(region).resolveSibling("");
     return isTrial()
-        ? new KeySettings(
+        ? new KeyRingSettings(
             site.resolve("keys"),
             site.resolve("key-ring/password"),
             Optional.empty(),
             Optional.empty(),
             Optional.empty())
-        : KeySettings.in(site.resolve("keyring"));
+        : KeyRingSettings.in(site.resolve("keyring"));
   }
 
   private boolean isTrial() {

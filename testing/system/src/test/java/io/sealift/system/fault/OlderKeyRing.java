@@ -3,9 +3,9 @@ package io.sealift.system.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingBackupCopy;
 import io.sealift.agent.kms.local.KeyRingLocation;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.system.process.SavedBackup;
 import java.io.IOException;
@@ -23,7 +23,7 @@ record OlderKeyRing(Operator operator, String key, int version, String image, Sa
 
   static Repair inject(Operator operator, SplittableRandom random) throws IOException {
     String region = Fault.any(FaultyCluster.REGIONS, random);
-    KeySettings keys = operator.cluster().keyRing(region);
+    KeyRingSettings keys = operator.cluster().keyRing(region);
     Path ring = keys.directory().resolve("keys.sealed");
     String key = operator.insist("key", "create", "--region", region).path("keyId").asText();
     byte[] older = Files.readAllBytes(ring);
@@ -47,8 +47,8 @@ record OlderKeyRing(Operator operator, String key, int version, String image, Sa
     return operator.get("/v1/keys/" + key).path("version").asInt();
   }
 
-  private static int versionIn(KeySettings keys, String key) throws IOException {
-    return KeyRingCopy.read(KeyRingLocation.of(keys, Optional::empty)).keys().stream()
+  private static int versionIn(KeyRingSettings keys, String key) throws IOException {
+    return KeyRingBackupCopy.read(KeyRingLocation.of(keys, Optional::empty)).keys().stream()
         .filter(found -> found.keyId().value().equals(key))
         .findAny()
         .orElseThrow()

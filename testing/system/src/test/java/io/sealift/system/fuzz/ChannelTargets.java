@@ -12,8 +12,8 @@ import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
-import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.blocks.transfer.SegmentSender;
@@ -149,8 +149,8 @@ final class ChannelTargets {
     }
   }
 
-  private static ReadRequest read(byte[] input) throws FailureException {
-    ReadRequest request = new ReadRequest("r-1", 1, 0, "e0");
+  private static BlockReadRequest read(byte[] input) throws FailureException {
+    BlockReadRequest request = new BlockReadRequest("r-1", 1, 0, "e0");
     try (SealedChannel channel = channel(input)) {
       request.receive(hashes(), channel, ChannelTargets::requireGenuine);
     }
@@ -174,9 +174,9 @@ final class ChannelTargets {
     }
   }
 
-  private static Optional<ReadRequest> answerRead(byte[] input) throws FailureException {
+  private static Optional<BlockReadRequest> answerRead(byte[] input) throws FailureException {
     String[] words = (Seeds.text(input) + " ").split(" ", -1);
-    Optional<ReadRequest> request = ReadRequest.parse(words[0], words[1]);
+    Optional<BlockReadRequest> request = BlockReadRequest.parse(words[0], words[1]);
     if (request.isPresent()) {
       try (SealedChannel channel = channel(new byte[0])) {
         request.get().answer(DISK, channel, TransferMode.AUTO, bytes -> {});

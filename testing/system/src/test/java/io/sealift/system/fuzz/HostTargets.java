@@ -7,15 +7,15 @@ import io.sealift.agent.site.FuzzedSite;
 import io.sealift.agent.site.TestViews;
 import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
-import io.sealift.client.site.SiteCatalog;
+import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.coordinator.decision.FuzzedEngine;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.JsonErrorMessages;
-import io.sealift.protocol.message.SegmentTransfer;
+import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SignedImage;
@@ -53,7 +53,7 @@ final class HostTargets {
                 "{'image':'web','region':'north-1','host':'pve1','entry':'web-incus',"
                     + "'hasTimer':true,'version':1,'error':'no room',"
                     + "'program':{'version':'0.1.0','date':'2027-01-01'}}"),
-            input -> FuzzedEngine.host(request(input, FollowApi.HostReport.class)),
+            input -> FuzzedEngine.host(request(input, HostReportApi.HostReport.class)),
             IOException.class),
         FuzzTarget.of(
             "image-choice",
@@ -62,7 +62,7 @@ final class HostTargets {
             IOException.class),
         request("new-disk-key", HostApi.NewDiskKey.class, "{" + DISK + ",'key':'service'}"),
         request("disk-key", HostApi.DiskKey.class, DISK_KEY),
-        request("transfer-start", SegmentTransfer.Start.class, "{'key':'AAAA'}"));
+        request("transfer-start", SegmentTransferHandshake.Start.class, "{'key':'AAAA'}"));
   }
 
   private static List<FuzzTarget> answers() {
@@ -90,7 +90,9 @@ final class HostTargets {
             HostApi.DiskPassphrase.class,
             "{'passphrase':'p','keyName':'vms','wrapped':" + DISK_KEY + "}"),
         answer(
-            "transfer-ready", SegmentTransfer.Ready.class, "{'endpoint':'a:1','transferId':'t'}"),
+            "transfer-ready",
+            SegmentTransferHandshake.Ready.class,
+            "{'endpoint':'a:1','transferId':'t'}"),
         FuzzTarget.of(
             "agent-error",
             () ->
@@ -160,6 +162,6 @@ final class HostTargets {
   /** Whoever takes the head office can sign any text. */
   private static SiteImage image(byte[] input) throws IOException {
     SiteImage image = ApiJson.decode(input, SiteImage.class);
-    return new SiteCatalog(NORTH, TestViews.ACME, List.of(image)).find("acme/web:1");
+    return new SiteImageCatalog(NORTH, TestViews.ACME, List.of(image)).find("acme/web:1");
   }
 }

@@ -16,10 +16,10 @@ import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.api.DiagnosisApi;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.view.ViewMessage;
@@ -154,7 +154,7 @@ final class MessageTargets {
   }
 
   private static CatalogEntry catalogEntry(byte[] input) throws MessageFormatException {
-    CatalogText text = new CatalogText(Seeds.text(input));
+    SerializedCatalogEntry text = new SerializedCatalogEntry(Seeds.text(input));
     assertThat(CatalogEntry.isSigned(text, TestSigner.SIGNER.verifier(), SOUTH))
         .as("the seed is signed for another region")
         .isFalse();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.model.AccountId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.Build;
-import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherKey;
 import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.publisher.PublisherStatement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +21,8 @@ import java.util.Optional;
  */
 final class PublisherTargets {
   private static final Path SEEDS = Path.of("src/test/resources/fuzz");
-  private static final ImageStatement SIGNED =
-      new ImageStatement(
+  private static final PublisherStatement SIGNED =
+      new PublisherStatement(
           new AccountId("acme"),
           "web",
           7,

@@ -8,7 +8,7 @@ import io.sealift.agent.envelope.TamperedBlockException;
 import io.sealift.agent.grant.FuzzedSource;
 import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
-import io.sealift.agent.transfer.BlockPath;
+import io.sealift.agent.transfer.BlockPortUrlPath;
 import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.coordinator.TestAgents;
@@ -82,7 +82,7 @@ final class SourceTargets {
         FuzzTarget.of(
             "block-path",
             Seeds.texts("/v1/segments/s-1/0", "/v1/surveyed-patches/s-1/7", "/v1/checks/s-1/2/3"),
-            input -> BlockPath.parse(Seeds.text(input))),
+            input -> BlockPortUrlPath.parse(Seeds.text(input))),
         FuzzTarget.of("byte-range", Seeds.texts("bytes=0-99"), SourceTargets::range),
         FuzzTarget.of(
             "survey-reply",

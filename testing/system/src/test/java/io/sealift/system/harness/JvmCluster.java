@@ -7,7 +7,7 @@ import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.app.trial.ParallelTasks;
@@ -18,7 +18,7 @@ import io.sealift.coordinator.MetricsAddress;
 import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
-import io.sealift.coordinator.rules.TransferRule;
+import io.sealift.coordinator.rules.TransferModeSetting;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Principals;
@@ -96,7 +96,7 @@ public final class JvmCluster implements Cluster {
   public final Map<String, BucketSettings> buckets = new ConcurrentHashMap<>();
 
   /** The same for other settings of keys. */
-  public final Map<String, KeySettings> keys = new ConcurrentHashMap<>();
+  public final Map<String, KeyRingSettings> keys = new ConcurrentHashMap<>();
 
   /** The same for a wrapper around their reports. */
   public final Map<String, UnaryOperator<Reporter>> reports = new ConcurrentHashMap<>();
@@ -190,7 +190,8 @@ public final class JvmCluster implements Cluster {
 
   /** A second copy to a region must take as long as the first one, so all copies are full. */
   private static CatalogPolicy policy(long maxImageBytes, int maxImages) {
-    TransferRule full = new TransferRule(Optional.empty(), Optional.empty(), TransferMode.FULL);
+    TransferModeSetting full =
+        new TransferModeSetting(Optional.empty(), Optional.empty(), TransferMode.FULL);
     return new CatalogPolicy(
         TagInheritance.INHERITED, maxImageBytes, maxImages, 50, Set.of(), List.of(full));
   }
@@ -320,7 +321,7 @@ public final class JvmCluster implements Cluster {
             kafka.clientOf(Principals.agent(new RegionId(region))),
             Files.createDirectories(store(region)),
             Optional.ofNullable(buckets.get(region)),
-            keys.getOrDefault(region, KeySettings.in(Files.createDirectories(keyRing(region)))),
+            keys.getOrDefault(region, KeyRingSettings.in(Files.createDirectories(keyRing(region)))),
             HOST,
             advertisedHost,
             ports,

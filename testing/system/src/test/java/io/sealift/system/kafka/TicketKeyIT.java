@@ -6,11 +6,11 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.app.broker.BrokerTlsSettings;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
-import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -77,7 +77,8 @@ class TicketKeyIT {
             new DirectiveListener(
                 agent,
                 new TargetDirectives(NORTH),
-                new StoreAdmission(NORTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
+                new StoreAcceptanceTracker(
+                    NORTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
                 new KeyDirectiveTracker(new RegionId("south")),
                 new CoordinatorTime(InstantSource.system(), InstantSource.system()),
                 InstantSource.system()));
@@ -122,7 +123,7 @@ class TicketKeyIT {
 
   private TicketKeyAnnouncer coordinator(TicketSigner signer) throws Exception {
     return TicketKeyAnnouncer.start(
-        settings, signer, new ClusterView(), health, Clock.systemUTC(), INTERVAL);
+        settings, signer, new ClusterStateReplica(), health, Clock.systemUTC(), INTERVAL);
   }
 
   private void write(String key, byte[] value) throws Exception {

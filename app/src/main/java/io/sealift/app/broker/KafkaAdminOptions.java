@@ -1,0 +1,96 @@
+package io.sealift.app.broker;
+
+import io.sealift.cli.argument.PathConverter;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.runtime.privilege.RootPathChecks;
+import io.sealift.security.authority.RoleCertificate;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of commands that change Kafka: its address and the access rights. */
+public final class KafkaAdminOptions {
+  @Option(
+      names = "--bootstrap-servers",
+      paramLabel = "HOST:PORT,...",
+      description = "Addresses of the Kafka brokers. Default: bootstrap.servers of --admin-config.")
+  private @Nullable String servers;
+
+  @Option(
+      names = "--admin-config",
+      paramLabel = "FILE",
+      description = {
+        "The rights of a Kafka super user: the directory 'admin' of 'init certificates', or a file"
+            + " with client properties (security.protocol, ssl.*)."
+      },
+      converter = PathConverter.Unrestricted.class)
+  private @Nullable Path config;
+
+  /**
+   * Returns a role's Kafka settings, with the broker address and the credentials overridden by
+   * these command-line options.
+   *
+   * @param rights the certificate directory to use without {@code --admin-config}; empty to keep
+   *     the role's credentials
+   * @throws CommandFailure with {@code USAGE} if a client property has a forbidden value
+   */
+  public KafkaSettings applyTo(KafkaSettings role, Optional<Path> rights)
+      throws IOException, CommandFailure {
+    KafkaAdminOptions all = new KafkaAdminOptions();
+    all.config = config == null ? rights.orElse(null) : config;
+    all.servers =
+        servers == null
+            ? all.properties().getOrDefault("bootstrap.servers", role.bootstrapServers())
+            : servers;
+    return all.config == null ? role.at(all.servers) : all.kafka();
+  }
+
+  /**
+   * Returns the Kafka client settings that these options describe.
+   *
+   * @throws CommandFailure if there is no address, or a property has a forbidden value
+   */
+  public KafkaSettings kafka() throws IOException, CommandFailure {
+    try {
+      Map<String, String> properties = properties();
+      // As in Kafka's own tools, --bootstrap-servers overrides the address in the properties file.
+      @Nullable String inFile = properties.remove("bootstrap.servers");
+      @Nullable String addresses = servers == null ? inFile : servers;
+      if (addresses == null) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--bootstrap-servers is missing: name the Kafka brokers, or use an --admin-config file"
+                + " with bootstrap.servers");
+      }
+      return new KafkaSettings(addresses, properties);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private Map<String, String> properties() throws IOException {
+    Map<String, String> properties = new TreeMap<>();
+    if (config != null) {
+      RootPathChecks.requireSafeContent(config);
+    }
+    if (config != null && Files.isDirectory(config)) {
+      properties.putAll(RoleCertificate.clientProperties(config));
+    } else if (config != null) {
+      Properties read = new Properties();
+      try (Reader reader = Files.newBufferedReader(config)) {
+        read.load(reader);
+      }
+      read.stringPropertyNames().forEach(name -> properties.put(name, read.getProperty(name)));
+    }
+    return properties;
+  }
+}

@@ -1,0 +1,205 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.broker.BrokerConfig;
+import io.sealift.app.broker.EmbeddedKafka;
+import io.sealift.app.broker.KafkaAdminOptions;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.TrialClusterLayout;
+import io.sealift.app.restore.part.BackupPartRestorer;
+import io.sealift.app.run.KeyRingRestorer;
+import io.sealift.blocks.transfer.NativeLibraries;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.security.authority.RoleCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The roles that run on this machine.
+ *
+ * @param sites the package's site, the site in a directory, or the sites of a trial. Their settings
+ *     locate the other parts, so they are restored first
+ * @param files the configuration files that the user has named. Without sites and files, the
+ *     environment has the settings, as in a container
+ */
+record LocalInstallation(
+    List<SettingsRestorer> sites,
+    Optional<TrialClusterLayout> trial,
+    List<Path> files,
+    Map<String, String> environment,
+    KafkaAdminOptions options) {
+  /** Describes a trial cluster. Its roles ignore environment variables. */
+  static LocalInstallation ofTrial(
+      TrialClusterLayout trial, Collection<RegionId> regions, KafkaAdminOptions options) {
+    List<SettingsRestorer> sites =
+        regions.stream().map(region -> SettingsRestorer.of(trial, region)).toList();
+    return new LocalInstallation(sites, Optional.of(trial), List.of(), Map.of(), options);
+  }
+
+  private boolean isPackage() {
+    return sites.stream().anyMatch(site -> site.layout().isPackage());
+  }
+
+  /**
+   * Makes this thread, and the broker that it may start, act as the user of the package's services.
+   */
+  ActingUser.Scope actAsServices() throws IOException {
+    if (!isPackage()) {
+      return () -> {};
+    }
+    NativeLibraries.load();
+    EmbeddedKafka.loadNativeCode();
+    return MachineLayout.PACKAGE.handOverToServices();
+  }
+
+  /**
+   * Returns the restorers of everything but the settings: the journal, the authority and key rings.
+   */
+  List<BackupPartRestorer> parts() throws IOException, CommandFailure {
+    List<BackupPartRestorer> parts = new ArrayList<>();
+    Optional<CoordinatorSettings> coordinator = coordinator();
+    if (coordinator.isPresent()) {
+      parts.add(journal(coordinator.get()));
+      List<Path> saved = sites.stream().map(site -> site.layout().certificates()).toList();
+      coordinator
+          .get()
+          .authority()
+          .map(AuthoritySettings::directory)
+          .filter(directory -> !saved.contains(directory))
+          .ifPresent(directory -> parts.add(new AuthorityRestorer(directory)));
+    }
+    for (Optional<Path> file : sources(Role.AGENT)) {
+      BackupPartRestorer ring = keyRing(file);
+      if (!parts.contains(ring)) {
+        parts.add(ring);
+      }
+    }
+    return parts;
+  }
+
+  private BackupPartRestorer journal(CoordinatorSettings coordinator)
+      throws IOException, CommandFailure {
+    return new JournalRestorer(
+        new CoordinatorFiles(coordinator.dataDirectory()),
+        (short) coordinator.replicationFactor(),
+        new RestoreKafkaConnector(
+            coordinator.kafka(), read(Role.KAFKA).map(BrokerConfig::of), trial, options));
+  }
+
+  /** Returns the settings of the first process with the role. */
+  private Optional<ConfigValues> read(Role role) throws IOException, CommandFailure {
+    List<Optional<Path>> sources = sources(role);
+    try {
+      return sources.isEmpty()
+          ? Optional.empty()
+          : Optional.of(role.settings(sources.get(0), environment));
+    } catch (ConfigException e) {
+      throw Role.invalid(sources.get(0), e);
+    }
+  }
+
+  /**
+   * Returns the settings file of each process that has this role. An empty element means a process
+   * that is configured only by environment variables.
+   */
+  private List<Optional<Path>> sources(Role role) throws IOException {
+    if (sites.isEmpty() && files.isEmpty()) {
+      return role.isSetIn(environment) ? List.of(Optional.empty()) : List.of();
+    }
+    List<Optional<Path>> found = new ArrayList<>();
+    List<Path> all = new ArrayList<>(files);
+    for (SettingsRestorer site : sites) {
+      all.addAll(Role.configuredIn(site.directory()).values());
+    }
+    for (Path file : all) {
+      if (role.isSetIn(Role.read(file))) {
+        found.add(Optional.of(file));
+      }
+    }
+    return found;
+  }
+
+  private Optional<CoordinatorSettings> coordinator() throws IOException, CommandFailure {
+    return read(Role.COORDINATOR).map(CoordinatorSettings::of);
+  }
+
+  private BackupPartRestorer keyRing(Optional<Path> file) throws CommandFailure {
+    try {
+      return KeyRingRestorer.ofAgent(file, environment);
+    } catch (ConfigException e) {
+      throw Role.invalid(file, e);
+    }
+  }
+
+  /**
+   * Returns the shell commands that the user should run after a restore.
+   *
+   * @param program how the user calls this program
+   * @param confirm whether the journal is a restored one
+   */
+  List<String> nextSteps(String program, boolean confirm) throws IOException, CommandFailure {
+    String directory =
+        trial.map(own -> " --dir " + ShellQuoting.quoted(own.root().toString())).orElse("");
+    List<String> steps = new ArrayList<>();
+    if (trial.isPresent()) {
+      steps.add(program + " up" + directory);
+      if (!confirm) {
+        steps.add("# If it runs, and a region has no agent, stop it first.");
+      }
+    } else if (isPackage()) {
+      steps.add(
+          "systemctl enable --now "
+              + Role.configuredIn(MachineLayout.PACKAGE.settings()).keySet().stream()
+                  .map(Role::service)
+                  .collect(Collectors.joining(" ")));
+
+    } else {
+      steps.add("# Start Kafka, the coordinators and the agents, if they do not run.");
+    }
+    Optional<CoordinatorSettings> coordinator = coordinator();
+    if (confirm && coordinator.isPresent()) {
+      String key =
+          ShellQuoting.quoted(
+              new CoordinatorFiles(coordinator.get().dataDirectory()).administrator().toString());
+      if (trial.isEmpty()) {
+        steps.add("%s login %s <%s".formatted(program, loginArguments(coordinator.get()), key));
+      }
+      steps.add(program + " confirm-restore" + directory);
+      steps.add("# Until then, only the new access key in %s works.".formatted(key));
+    }
+    return steps;
+  }
+
+  /** Returns the arguments of {@code sealift login}, with placeholders for unknown values. */
+  private static String loginArguments(CoordinatorSettings coordinator) {
+    Optional<String> authorities =
+        coordinator
+            .certificate()
+            .map(own -> own.certificate().resolveSibling(RoleCertificate.AUTHORITIES))
+            .map(file -> Files.exists(file) ? file.toString() : RoleCertificate.AUTHORITIES);
+    String url =
+        coordinator
+            .authority()
+            .flatMap(AuthoritySettings::joinUrl)
+            .map(ShellQuoting::quoted)
+            .orElse(
+                "%s://HOST:%d"
+                    .formatted(authorities.isPresent() ? "https" : "http", coordinator.port()));
+    return url + authorities.map(file -> " --ca " + ShellQuoting.quoted(file)).orElse("");
+  }
+}

@@ -1,0 +1,77 @@
+package io.sealift.app.run;
+
+import io.sealift.app.layout.Role;
+import io.sealift.cli.command.Subcommand;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.telemetry.LogFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The base of the commands that run a broker, coordinator or agent in the foreground, configured by
+ * a file and the environment.
+ */
+abstract class ForegroundServiceCommand extends Subcommand {
+  private final Role role;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "File with key=value lines; environment variables win.")
+  private @Nullable Path config;
+
+  ForegroundServiceCommand(Role role) {
+    this.role = role;
+  }
+
+  /**
+   * A running role, and the output that announces it.
+   *
+   * @param failure completes with one line when the role cannot continue
+   */
+  record RunningRole(
+      AutoCloseable role, CompletionStage<String> failure, Map<String, ?> result, String line) {}
+
+  /**
+   * Starts the role, and reports its state to systemd. Returns when it is ready.
+   *
+   * @throws CommandFailure if the role cannot start; it carries the message and the exit code
+   */
+  abstract RunningRole start(ConfigValues values)
+      throws IOException, InterruptedException, CommandFailure;
+
+  @Override
+  protected final void run() throws IOException, InterruptedException, CommandFailure {
+    ConfigValues values;
+    try {
+      values = role.settings(config(), environment());
+    } catch (ConfigException e) {
+      throw CommandFailure.usage(String.join("\n", e.problems()), e);
+    }
+    System.setProperty(
+        "sealift.log.format", values.get(LogFormat.SETTING).name().toLowerCase(Locale.ROOT));
+    ForegroundRunner.prepare("logback-role.xml");
+    RunningRole started = start(values);
+    printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
+    printout.line(started.line());
+
+    ForegroundRunner.run(started.role(), started.failure(), err());
+  }
+
+  final Optional<Path> config() {
+    return Optional.ofNullable(config);
+  }
+
+  static CommandFailure cannotStart(Exception problem) {
+    return CommandFailure.failed("cannot start: " + problem.getMessage(), problem);
+  }
+}

@@ -1,0 +1,15 @@
+package io.sealift.app.setup;
+
+import io.sealift.client.report.CommandFailure;
+
+/** Checks options that are counts. */
+final class CountOptionValidator {
+  private CountOptionValidator() {}
+
+  /** Refuses a value below 1 or above the limit. */
+  static void requireUpTo(int limit, String option, int value) throws CommandFailure {
+    if (value < 1 || value > limit) {
+      throw CommandFailure.usage("%s: must be 1 to %d, not %d".formatted(option, limit, value));
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.sealift.app.setup;
+
+import io.sealift.client.report.CommandFailure;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Parses and validates {@code --host} options: a single host, or a role's hosts as {@code
+ * NAME=HOST,HOST}.
+ */
+public final class HostOptionParser {
+  private static final Pattern NAME =
+      Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
+  private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
+  private static final Pattern ADDRESS = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
+  private static final Pattern LONG_ADDRESS = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
+
+  private HostOptionParser() {}
+
+  /**
+   * Parses {@code NAME=HOST,HOST} options into the hosts of each role name.
+   *
+   * @throws CommandFailure if an option has another form, or names an unknown role
+   */
+  static Map<String, Set<String>> read(Collection<String> options, Collection<String> names)
+      throws CommandFailure {
+    Map<String, Set<String>> hosts = new TreeMap<>();
+    for (String option : options) {
+      int equals = option.indexOf('=');
+      if (equals < 1) {
+        throw refused("must be NAME=HOST,HOST, not '%s'".formatted(option));
+      }
+      String name = option.substring(0, equals);
+      if (!names.contains(name)) {
+        throw refused(
+            "unknown role \"%s\"; there are: %s".formatted(name, String.join(", ", names)));
+      }
+      for (String host : Arrays.asList(option.substring(equals + 1).split(",", -1))) {
+        hosts.computeIfAbsent(name, key -> new TreeSet<>()).add(host(host, name));
+      }
+    }
+    return hosts;
+  }
+
+  /**
+   * Checks a host of the named role, and returns it in the form that certificates have.
+   *
+   * @throws CommandFailure with {@code USAGE} if the text is neither a host name nor an address
+   */
+  public static String host(String text, String name) throws CommandFailure {
+    String host = text.replaceFirst("^\\[(.*:.*)]$", "$1");
+    if (NAME.matcher(host).matches() || ADDRESS.matcher(host).matches()) {
+      return host;
+    }
+    if (LONG_ADDRESS.matcher(host).matches()) {
+      try {
+        // Normalizes the IPv6 literal as certificates have it. This causes no DNS lookup.
+        return InetAddress.getByName(host).getHostAddress();
+      } catch (UnknownHostException e) {
+        throw notAHost(host, name);
+      }
+    }
+    throw notAHost(host, name);
+  }
+
+  /**
+   * Validates and normalizes the head office's {@code --host}. A name that does not resolve yet
+   * causes only a message to {@code notes}, because the local services do not need it.
+   *
+   * @throws CommandFailure with {@code USAGE} for a malformed host or a wildcard address
+   */
+  public static String ofServer(String text, Consumer<String> notes) throws CommandFailure {
+    String host = host(text, "this machine");
+    InetSocketAddress found = new InetSocketAddress(host, 0);
+    if (found.isUnresolved()) {
+      notes.accept(
+          "This machine cannot find %s. Other sites and users need that name in DNS."
+              .formatted(host));
+    } else if (found.getAddress().isAnyLocalAddress()) {
+      throw refused("give the address that other sites connect to, not " + text);
+    }
+    return host;
+  }
+
+  private static CommandFailure notAHost(String host, String name) {
+    return refused("'%s' of %s is neither a host name nor an address".formatted(host, name));
+  }
+
+  private static CommandFailure refused(String problem) {
+    return CommandFailure.usage("--host: " + problem);
+  }
+}

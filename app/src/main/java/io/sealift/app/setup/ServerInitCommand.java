@@ -1,0 +1,216 @@
+package io.sealift.app.setup;
+
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.SystemdServices;
+import io.sealift.cli.argument.RegionNameParser;
+import io.sealift.cli.command.Subcommand;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.coordinator.account.AccessKeyFile;
+import io.sealift.model.RandomIdSource;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.runtime.privilege.ActingUser;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code server init}: sets up the first site of a cluster. Each step keeps what an earlier run has
+ * done.
+ */
+@Command(
+    name = "init",
+    description = {
+      "Set up the first site: Kafka, a coordinator and an agent.",
+      "It creates the cluster's authority, starts the services, logs you in, and prints the"
+          + " recovery key. It can be repeated."
+    })
+@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
+public final class ServerInitCommand extends Subcommand {
+
+  @Option(
+      names = "--host",
+      required = true,
+      paramLabel = "HOST",
+      description =
+          "Name or address of this machine, for all sites and users. To change it, repeat the"
+              + " command.")
+  private String host = "";
+
+  @Option(
+      names = {"-r", "--region"},
+      paramLabel = "REGION",
+      description = "Name of this site's region. Needed only the first time.")
+  private String region = "";
+
+  @Option(
+      names = "--new-authority",
+      description =
+          "Replace the authority and this machine's certificates. All other sites must join again.")
+  private boolean newAuthority;
+
+  @Option(
+      names = "--new-recovery-key",
+      description =
+          "Replace a recovery key that is lost or stolen. All other sites must run 'join URL"
+              + " --force'.")
+  private boolean newRecoveryKey;
+
+  @Mixin private SetupOptions options = new SetupOptions();
+
+  private record SetUp(
+      String region,
+      String endpoint,
+      boolean running,
+      Optional<List<String>> start,
+      Optional<String> recoveryKey) {}
+
+  @Override
+  protected void run() throws IOException, InterruptedException, CommandFailure {
+    host = HostOptionParser.ofServer(host, printout::line);
+    MachineLayout layout = options.layout();
+    try (ActingUser.Scope services = layout.handOverToServices()) {
+      setUp(layout);
+    }
+  }
+
+  private void setUp(MachineLayout layout)
+      throws IOException, InterruptedException, CommandFailure {
+    RegionId own = region(layout);
+    region = own.value();
+    layout.requireCurrentFormat();
+    SavedContexts contexts = ActingUser.asRoot(() -> SavedContexts.of(environment()));
+    ServerSetup server = ServerSetup.of(layout, host, own);
+    URI oldUrl = ClientSettings.endpoint("--host", server.asSaved().url());
+    server.apply(options.given());
+    server.requireAuthority();
+    for (SettingsFile role : server.roles()) {
+      role.requireFreePorts();
+    }
+    URI url = ClientSettings.endpoint("--host", server.url());
+    StoreSetup store = StoreSetup.of(layout, server.agent(), options.given(), environment());
+    store.check(1, settings -> true);
+
+    for (SettingsFile role : server.roles()) {
+      layout.createDirectories(role.directories());
+    }
+    store.save(printout::line);
+    server.move(own, spec().root().name()).forEach(printout::line);
+    server.createCertificates(own, newAuthority);
+    for (SettingsFile role : server.roles()) {
+      role.save();
+    }
+    Path keyFile = server.administratorKey();
+    boolean isRepeated = Files.exists(keyFile);
+    ClientSettings first =
+        new ClientSettings(
+            url,
+            AccessKeyFile.openOrCreate(keyFile, new RandomIdSource()),
+            Optional.of(server.authorities()));
+    // On a repeated run, keep the saved login's access key: it may be the only copy of a key that
+    // has replaced the initial one.
+    ClientSettings login = isRepeated ? contexts.withSavedKey(first, oldUrl) : first;
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      contexts.save(contexts.nameFor(login), login);
+      finish(new SystemdServices(layout), server, first, login);
+    }
+  }
+
+  private RegionId region(MachineLayout layout) throws IOException, CommandFailure {
+    Optional<RegionId> saved = ServerSetup.regionOf(layout);
+    if (region.isEmpty()) {
+      return saved.orElseThrow(
+          () -> CommandFailure.usage("--region: is missing; give this site a name, such as north"));
+    }
+    RegionId given = RegionNameParser.parse("--region", region);
+    if (!saved.orElse(given).equals(given)) {
+      throw CommandFailure.refused(
+          "this machine was set up with --region %s; repeat that, or start over as docs/reference/sites.md describes"
+              .formatted(saved.orElseThrow()));
+    }
+    return given;
+  }
+
+  private void finish(
+      SystemdServices services, ServerSetup server, ClientSettings first, ClientSettings login)
+      throws IOException, InterruptedException, CommandFailure {
+    String program = spec().root().name();
+    Optional<List<String>> start = Optional.empty();
+    String who =
+        login.accessKey().id().equals(first.accessKey().id())
+            ? "You are logged in as administrator."
+            : "Your saved login was kept.";
+    if (services.canStart()) {
+      start(
+          services,
+          server,
+          new ApiClient(login, Duration.ZERO),
+          new ApiClient(first, Duration.ZERO));
+      printout.line("Region %s is running. %s".formatted(region, who));
+    } else {
+      printout.line("Region %s is set up. %s".formatted(region, who));
+      start = Optional.of(services.printCommands(program, server.roles(), printout));
+    }
+    if (newAuthority) {
+      printout.line("The authority is new. Join each other site again, with --force.");
+    }
+    // Create the recovery key last, so that no failure can prevent its only printout.
+    Optional<String> recoveryKey;
+    try (ActingUser.Scope owner = server.layout().actAsServices()) {
+      recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);
+    }
+    printout.result(new SetUp(region, server.url(), services.canStart(), start, recoveryKey));
+    recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, printout));
+    if (newRecoveryKey) {
+      printout.line(
+          "Each other site must now run: %s join %s --force"
+              .formatted(program, ShellQuoting.quoted(server.url())));
+    }
+    printout.line("Console:     %s/console/".formatted(server.url()));
+    printout.line("Add a site:  %s region add NAME".formatted(program));
+    new ClusterFinder(environment())
+        .overrideWarning(SavedContexts.of(environment()).nameFor(login))
+        .ifPresent(printout::line);
+  }
+
+  private void start(
+      SystemdServices services, ServerSetup server, ApiClient client, ApiClient first)
+      throws IOException, InterruptedException, CommandFailure {
+    String verb = options.given().values().isEmpty() && !newAuthority ? "start" : "restart";
+    String agentId = server.agent().get(SettingsFile.AGENT_ID);
+    printout.line("Starting Kafka ...");
+    services.run(verb, server.kafka());
+    printout.line("Starting the coordinator ...");
+    services.run(verb, server.coordinator());
+    printout.line("Starting the agent ...");
+    services.run(verb, server.agent(), () -> JoinClient.runs(agents(client, first), agentId));
+  }
+
+  /**
+   * Lists the agents with the user's saved access key. Falls back to the initial administrator key,
+   * because the saved key may lack the right or predate a restore.
+   */
+  private static List<AgentJson> agents(ApiClient saved, ApiClient first)
+      throws IOException, InterruptedException {
+    try {
+      return saved.call(RegionApi.LIST_AGENTS).agents();
+    } catch (IOException e) {
+      return first.call(RegionApi.LIST_AGENTS).agents();
+    }
+  }
+}

@@ -1,0 +1,252 @@
+package io.sealift.app.trial;
+
+import io.sealift.app.broker.BrokerConfig;
+import io.sealift.app.broker.FreePort;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.TrialClusterLayout;
+import io.sealift.app.setup.ServerSetup;
+import io.sealift.app.setup.SettingOverrides;
+import io.sealift.app.setup.StoreSetup;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.FailureWithRemedy;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.MetricsAddress;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Principals;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.security.authority.RoleCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Prepares and saves the settings files of a trial cluster's sites. They are like the files that
+ * {@code server init} and {@code join} write, but with free ports on the loopback address. Confined
+ * to one thread.
+ */
+final class TrialSiteConfigurer {
+  static final String HOST = "127.0.0.1";
+
+  private static final String LOOPBACK_PORT = CoordinatorSettings.LOOPBACK_PORT.name();
+  private static final Map<String, String> NEW_AGENT =
+      Map.of(
+          "agent.bind-host", HOST,
+          "agent.control-port", "0",
+          "agent.block-port", "0",
+          "agent.management-port", "0");
+
+  private final TrialClusterSettings settings;
+  private final RegionId serverRegion;
+  private final ServerSetup server;
+  private final boolean hasBroker;
+  private final Map<RegionId, StoreSetup> agents = new LinkedHashMap<>();
+  private final List<String> news = new ArrayList<>();
+
+  /** Checks the options, and tests the S3 and Vault servers that they name. Saves nothing. */
+  TrialSiteConfigurer(TrialClusterSettings settings, Map<String, String> environment)
+      throws IOException, CommandFailure {
+    this.settings = settings;
+    this.serverRegion = serverRegion(settings);
+    this.server = ServerSetup.of(settings.layout().site(serverRegion), HOST, serverRegion);
+    this.hasBroker =
+        server.coordinator().isNew()
+            ? settings.kafka().isEmpty()
+            : !server.coordinator().get(AuthoritySettings.DIRECTORY.name()).isEmpty();
+    server.requireAuthority();
+    configureServer();
+    addAgent(serverRegion, server.agent(), environment);
+    for (RegionId region : settings.regions()) {
+      if (!region.equals(serverRegion)) {
+        SettingsFile agent = new SettingsFile(Role.AGENT, settings.layout().site(region));
+        agent.nameAgent(region, AgentId.of(region, 1));
+        withAgentSettings(region, agent, Map.of()).applyTo(List.of(agent));
+        addAgent(region, agent, environment);
+      }
+    }
+  }
+
+  private static RegionId serverRegion(TrialClusterSettings settings) throws IOException {
+    TrialClusterLayout layout = settings.layout();
+    List<RegionId> missing = new ArrayList<>(layout.regions());
+    missing.removeAll(settings.regions());
+    if (!missing.isEmpty()) {
+      throw new IOException(
+          "regions: %s contains regions that are not in the list: %s; name them, move the directories of removed ones away, or start again with another --dir"
+              .formatted(
+                  layout.root().toAbsolutePath().normalize(),
+                  missing.stream().map(RegionId::value).collect(Collectors.joining(", "))));
+    }
+    Optional<RegionId> found = layout.server();
+    for (RegionId region : layout.regions()) {
+      if (found.isEmpty() && Files.exists(Role.AGENT.fileIn(layout.site(region).settings()))) {
+        throw new FailureWithRemedy.IoFailure(
+            layout.sites() + " lacks the site with Kafka and the coordinator",
+            Remedy.restore("move its directory back, or run"));
+      }
+    }
+    return found.orElse(settings.regions().get(0));
+  }
+
+  private void configureServer() throws IOException, CommandFailure {
+    SettingsFile coordinator = server.coordinator();
+    Map<String, String> own = new HashMap<>();
+    own.put(ServerSetup.API_PORT, freePort(coordinator, ServerSetup.API_PORT));
+    own.put(MetricsAddress.PORT.name(), freePort(coordinator, MetricsAddress.PORT.name()));
+    own.put(LOOPBACK_PORT, loopbackPort());
+    settings.diskReserve().ifPresent(size -> own.put("kafka.disk-reserve", size.toString()));
+    if (coordinator.isNew()) {
+      own.put("coordinator.bind-host", HOST);
+    }
+    if (hasBroker && settings.kafka().isPresent()) {
+      throw CommandFailure.usage(
+          "--kafka: the cluster in %s has its own Kafka; name a new directory"
+              .formatted(settings.layout().root()));
+    }
+    if (hasBroker) {
+      own.put(BrokerConfig.PORT.name(), freePort(server.kafka(), BrokerConfig.PORT.name()));
+    }
+    settings.kafka().ifPresent(servers -> own.put(SettingsFile.KAFKA, servers));
+    server.apply(withAgentSettings(serverRegion, server.agent(), own));
+    coordinator.set(
+        ServerSetup.REGIONS,
+        settings.regions().stream().map(RegionId::value).collect(Collectors.joining(",")));
+    if (!hasBroker) {
+      // Remove the authority setting, or the coordinator would manage the external Kafka's ACLs.
+      coordinator.remove(AuthoritySettings.DIRECTORY.name());
+      useOutsideKafka(coordinator);
+    }
+  }
+
+  /**
+   * Lets a new role connect to an external Kafka without TLS. {@code up} has checked that the user
+   * allows this.
+   */
+  private static void useOutsideKafka(SettingsFile role) {
+    if (role.isNew()) {
+      role.set("kafka.client.security.protocol", "PLAINTEXT");
+      role.set(KafkaSettings.CLEAR_TEXT.name(), true);
+    }
+  }
+
+  /** Returns the port saved in the named setting if it is still free, or else any free port. */
+  private static String freePort(SettingsFile role, String name) throws IOException {
+
+    return Integer.toString(
+        FreePort.preferredOrAny(role.isNew() ? 0 : FreePort.parse(role.get(name))));
+  }
+
+  private String loopbackPort() throws IOException {
+    if (settings.port() != 0) {
+      FreePort.require(settings.port());
+      return Integer.toString(settings.port());
+    }
+    String last = server.coordinator().get(LOOPBACK_PORT);
+    String port = freePort(server.coordinator(), LOOPBACK_PORT);
+    if (!last.isEmpty() && !port.equals(last)) {
+      news.add(
+          "another program has port %s, so the cluster now uses %s: restart running commands such as image serve, and open the console again"
+              .formatted(last, port));
+    }
+    return port;
+  }
+
+  /**
+   * Merges the trial cluster's defaults for an agent with the user's options, which take
+   * precedence.
+   */
+  private SettingOverrides withAgentSettings(
+      RegionId region, SettingsFile agent, Map<String, String> own) {
+    Map<String, String> all = new TreeMap<>(own);
+    if (agent.isNew()) {
+      all.putAll(NEW_AGENT);
+    }
+    settings.diskReserve().ifPresent(size -> all.put("agent.store-reserve", size.toString()));
+    all.putAll(settings.given().getOrDefault(region, Map.of()));
+    return new SettingOverrides(all);
+  }
+
+  private void addAgent(RegionId region, SettingsFile agent, Map<String, String> environment)
+      throws IOException, CommandFailure {
+    agent.set(SettingsFile.KAFKA, kafkaServers());
+    if (!hasBroker) {
+      useOutsideKafka(agent);
+    }
+    Map<String, String> given = settings.given().getOrDefault(region, Map.of());
+    StoreSetup store =
+        StoreSetup.of(
+            settings.layout().site(region), agent, new SettingOverrides(given), environment);
+    Optional<List<Object>> bucket = bucket(store);
+    for (StoreSetup other : agents.values()) {
+      if (bucket.isPresent() && bucket.equals(bucket(other))) {
+        throw CommandFailure.usage(
+            "--store: two regions have %s; give each its own prefix"
+                .formatted(bucket.get().get(0)));
+      }
+    }
+    // Check only changed settings, so that an S3 or Vault outage does not block other regions.
+    if (!given.isEmpty()) {
+      store.check(settings.agentsPerRegion(), any -> true);
+    }
+    agents.put(region, store);
+  }
+
+  private static Optional<List<Object>> bucket(StoreSetup store) throws CommandFailure {
+    return store.settings().bucket().map(bucket -> List.of(bucket.url(), bucket.endpoint()));
+  }
+
+  /** Writes the sites' settings, the server's certificates, and the file for Kafka's tools. */
+  void save(Consumer<String> notices) throws IOException {
+    for (StoreSetup store : agents.values()) {
+      store.layout().createDirectories(store.agent().directories());
+      store.save(notices);
+    }
+    server.createCertificates(serverRegion, false);
+    if (hasBroker) {
+      server.kafka().save();
+    }
+    server.coordinator().save();
+    for (StoreSetup store : agents.values()) {
+      store.agent().save();
+    }
+    Map<String, String> client = new TreeMap<>(Map.of("bootstrap.servers", kafkaServers()));
+    if (hasBroker) {
+      client.putAll(
+          RoleCertificate.clientProperties(
+              server.layout().certificates().resolve(Principals.ADMIN)));
+    }
+    StringBuilder lines = new StringBuilder();
+    client.forEach((name, value) -> lines.append(name + "=" + SettingsFile.escaped(value) + "\n"));
+    MachineLayout.writeIfChanged(settings.layout().kafkaClientFile(), lines.toString());
+    news.forEach(notices);
+  }
+
+  ServerSetup server() {
+    return server;
+  }
+
+  boolean hasBroker() {
+    return hasBroker;
+  }
+
+  StoreSetup agent(RegionId region) {
+    return Objects.requireNonNull(agents.get(region));
+  }
+
+  String kafkaServers() throws IOException {
+    return server.coordinator().get(SettingsFile.KAFKA);
+  }
+}

@@ -1,0 +1,96 @@
+package io.sealift.cli;
+
+import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.client.report.ExitCode;
+import io.sealift.runtime.privilege.RootPathChecks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine;
+
+/**
+ * Refuses commands that need native code if the temporary directory is missing, read-only, full or
+ * mounted with {@code noexec}. The libraries for encryption and compression unpack their code
+ * there. They would fail in the middle of the command, with an error that names no cause.
+ */
+public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStrategy next)
+    implements CommandLine.IExecutionStrategy {
+  private static final Set<String> COMMANDS =
+      Set.of(
+          "up",
+          "demo",
+          "coordinator",
+          "region-agent",
+          "certificates",
+          "restore",
+          "import",
+          "digest",
+          "sign",
+          "follow",
+          "export",
+          "serve",
+          "disk");
+
+  /**
+   * The free space that the temporary directory must have. It exceeds the total size of the
+   * unpacked native libraries.
+   */
+  private static final int ROOM_BYTES = 4 << 20;
+
+  @Override
+  public int execute(CommandLine.ParseResult parsed) {
+    List<CommandLine> words = parsed.asCommandLineList();
+    CommandLine command = words.get(words.size() - 1);
+    boolean onlyPrints =
+        words.stream()
+            .anyMatch(word -> word.isUsageHelpRequested() || word.isVersionHelpRequested());
+    if (onlyPrints
+        || command.getParseResult().hasMatchedOption("--stop")
+        || words.stream().map(CommandLine::getCommandName).noneMatch(COMMANDS::contains)) {
+      return next.execute(parsed);
+    }
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      return refuse(command, ExitCode.USAGE, directory + " is not a writable directory");
+    }
+    try {
+      RootPathChecks.requireSafeLocation(directory);
+      // Skip the space check for 'image follow': it rarely loads native code, and reports a full
+      // disk itself.
+      if (!allowsPrograms(directory, command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
+        return refuse(
+            command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
+      }
+    } catch (IOException e) {
+      // A full disk may have room again soon. With this exit code, systemd tries again.
+      return refuse(
+          command, ExitCode.FAILED, "cannot write to %s (%s)".formatted(directory, e.getMessage()));
+    }
+    return next.execute(parsed);
+  }
+
+  private static int refuse(CommandLine command, ExitCode code, String problem) {
+    CommandErrorHandler.print(
+        command.getErr(),
+        problem
+            + ", but Sealift unpacks native code there; add -Djava.io.tmpdir=DIRECTORY to"
+            + " SEALIFT_JAVA_OPTS");
+    return code.value();
+  }
+
+  /**
+   * Returns whether files in the directory can be executed, which {@code noexec} prevents.
+   *
+   * @throws IOException if a file of {@code roomBytes} cannot be written there
+   */
+  public static boolean allowsPrograms(Path directory, int roomBytes) throws IOException {
+    Path probe = Files.createTempFile(directory, "sealift", "");
+    try {
+      Files.write(probe, new byte[roomBytes]);
+      return !probe.toFile().setExecutable(true) || Files.isExecutable(probe);
+    } finally {
+      Files.delete(probe);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.sealift.cli.argument;
+
+import io.sealift.runtime.config.ConfigType;
+import java.time.Duration;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads a length of time, as {@code 30s}, {@code 12h} or {@code 90d}. */
+public final class DurationArgumentParser {
+  private DurationArgumentParser() {}
+
+  /**
+   * Reads a time within these limits.
+   *
+   * @throws TypeConversionException if the text is malformed or out of range
+   */
+  public static Duration parse(String text, int leastSeconds, int mostDays) {
+    try {
+      return ConfigType.duration(Duration.ofSeconds(leastSeconds), Duration.ofDays(mostDays))
+          .parser()
+          .apply(text);
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(
+          "must be %ds to %dd with a unit s, m, h or d".formatted(leastSeconds, mostDays));
+    }
+  }
+}

@@ -1,0 +1,329 @@
+package io.sealift.cli.argument;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.ImageId;
+import io.sealift.model.KeyId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.KeyApi;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.ListFilter;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import io.sealift.protocol.api.VersionApi.ImageLookup;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the object that a user names by its id, the beginning of its id, or its name.
+ *
+ * <p>The coordinator resolves an image name to a version. If several snapshots have the same name,
+ * usable snapshots are preferred over lost ones, and originals over copies. A region, if given,
+ * limits the search. If the name is still ambiguous, the command fails and lists the matches.
+ */
+public record ResourceResolver(ApiClient client) {
+  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/@-]{0,299}");
+
+  /** The kinds of objects that users name. */
+  public enum Kind {
+    IMAGE("image", ImageId.PREFIX),
+    SNAPSHOT("snapshot", SnapshotId.PREFIX),
+    KEY("key", KeyId.PREFIX),
+    JOB("job", CopyJobId.PREFIX),
+    /** Only running operations are found by the beginning of their id. */
+    OPERATION("operation", CopyJobId.PREFIX);
+
+    private static final int RANDOM_CHARACTERS = 20;
+    private static final int LEAST_RANDOM_CHARACTERS = 8;
+
+    private final String noun;
+    private final String prefix;
+
+    Kind(String noun, String prefix) {
+      this.noun = noun;
+      this.prefix = prefix;
+    }
+
+    private boolean hasNames() {
+      return this != JOB && this != OPERATION;
+    }
+
+    /** Whether the text has the prefix and the characters of an id. */
+    public boolean hasIdForm(String text) {
+      return text.matches(prefix + "[a-z0-9]{1,32}");
+    }
+
+    /**
+     * Whether the text may be treated as an abbreviated id. Short texts such as {@code m-db} may
+     * not, because the name of a deleted object could then match the id of an unrelated object.
+     */
+    public boolean mayBeIdPrefix(String text) {
+      return hasIdForm(text)
+          && (!hasNames() || text.length() >= prefix.length() + LEAST_RANDOM_CHARACTERS);
+    }
+
+    /** Whether the text is as long as an id, and has its form. */
+    public boolean isWholeId(String text) {
+      return hasIdForm(text) && text.length() == prefix.length() + RANDOM_CHARACTERS;
+    }
+  }
+
+  /**
+   * Resolves a name or an id prefix to an id. A full id without a region needs no request.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
+   *     do
+   */
+  public String id(Kind kind, String given, Optional<String> region)
+      throws IOException, InterruptedException, CommandFailure {
+    return kind.isWholeId(given) && region.isEmpty() ? given : find(kind, given, region).id();
+  }
+
+  /**
+   * Looks up an image. The result includes the image's copies in all regions, and any warning about
+   * its version, only if the image was found by name.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several
+   *     do
+   */
+  public ImageFound image(String given, Optional<String> region)
+      throws IOException, InterruptedException, CommandFailure {
+    return find(Kind.IMAGE, given, region).as(ImageFound.class);
+  }
+
+  /**
+   * Resolves a snapshot's name or id prefix for a deletion. It never guesses: a name is ambiguous
+   * even if its other matches are only copies or lost snapshots.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if
+   *     several do
+   */
+  public String idOfSnapshotToDelete(String given, Optional<String> region)
+      throws IOException, InterruptedException, CommandFailure {
+    return Kind.SNAPSHOT.isWholeId(given) && region.isEmpty()
+        ? given
+        : find(Kind.SNAPSHOT, given, region, UnaryOperator.identity()).id();
+  }
+
+  /**
+   * Resolves the value of {@code --base} to the id of the older version that a transfer reuses.
+   * Finished objects are preferred, because a repeated import would otherwise find its own
+   * unfinished image.
+   *
+   * @param isRepeated whether the user may be repeating an earlier request. If so, a failed lookup
+   *     returns empty, because the older version may have been deleted since
+   * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
+   *     do; never for a repeated request
+   */
+  public Optional<String> idOfOlderVersion(
+      Kind kind, String given, String region, boolean isRepeated)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      UnaryOperator<List<SnapshotJson>> finished =
+          all -> likeliest(preferred(all, each -> each.status().is(SnapshotJson.Status.AVAILABLE)));
+      return Optional.of(find(kind, given, Optional.of(region), finished).id());
+    } catch (CommandFailure | RestFailure e) {
+      if (isRepeated && (e instanceof CommandFailure || ((RestFailure) e).isClientError())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Looks up an object by its id, id prefix or name.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
+   */
+  public ResolvedResource find(Kind kind, String given, Optional<String> region)
+      throws IOException, InterruptedException, CommandFailure {
+    return find(kind, given, region, ResourceResolver::likeliest);
+  }
+
+  private ResolvedResource find(
+      Kind kind, String given, Optional<String> region, UnaryOperator<List<SnapshotJson>> choice)
+      throws IOException, InterruptedException, CommandFailure {
+    if (!NAME.matcher(given).matches()) {
+      throw notFound(kind, given, region);
+    }
+    Optional<ResolvedResource> byId = kind.hasIdForm(given) ? byId(kind, given) : Optional.empty();
+    if (byId.isPresent()) {
+      requireRegion(kind, byId.get(), region);
+      return byId.get();
+    }
+    List<ResolvedResource> named = named(kind, given, region, choice);
+    if (!named.isEmpty()) {
+      requireNoIdBeginsWith(kind, given);
+    }
+    List<ResolvedResource> found = named.isEmpty() ? beginningWith(kind, given, region) : named;
+    if (found.isEmpty()) {
+      throw notFound(kind, given, region);
+    }
+    if (found.size() > 1) {
+      throw CommandFailure.usage(candidates(kind, given, found));
+    }
+    return found.get(0);
+  }
+
+  /**
+   * Refuses a name that is also the prefix of an id. A restricted access key could create such a
+   * name, and so redirect its owner's commands to another object.
+   *
+   * @throws CommandFailure with {@code USAGE} if an id starts with the name
+   */
+  public void requireNoIdBeginsWith(Kind kind, String name)
+      throws IOException, InterruptedException, CommandFailure {
+    List<ResolvedResource> found = beginningWith(kind, name, Optional.empty());
+    if (!found.isEmpty()) {
+      throw CommandFailure.usage(
+          "\"%s\" is a name, and also the beginning of the id %s; use a whole id"
+              .formatted(name, found.get(0).id()));
+    }
+  }
+
+  private static CommandFailure notFound(Kind kind, String given, Optional<String> region) {
+    String where = region.map(id -> " in region " + id).orElse("");
+    String advice =
+        kind == Kind.JOB
+            ? "an archived job needs its whole id, as does another account's; for recent jobs"
+            : "to see all";
+    String foreign =
+        given.contains("/") && kind == Kind.IMAGE
+            ? " (if it is not shared, an administrator can manage it as: %s --account %s)"
+                .formatted(given.substring(given.indexOf('/') + 1), given.split("/", -1)[0])
+            : "";
+    return CommandFailure.notFound("no %s \"%s\"%s%s".formatted(kind.noun, given, where, foreign))
+        .with(Remedy.of(advice, kind.noun + " list"));
+  }
+
+  private Optional<ResolvedResource> byId(Kind kind, String id)
+      throws IOException, InterruptedException {
+    try {
+      return Optional.of(
+          switch (kind) {
+            case IMAGE -> ResolvedResource.of(client.call(ImageApi.GET_IMAGE.of(id)));
+            case SNAPSHOT -> ResolvedResource.of(client.call(ImageApi.GET_SNAPSHOT.of(id)));
+            case KEY -> ResolvedResource.of(client.call(KeyApi.GET_KEY.of(id)));
+            case JOB -> ResolvedResource.of(client.call(JobApi.GET_JOB.of(id)));
+            case OPERATION -> ResolvedResource.of(client.call(JobApi.GET_OPERATION.of(id)));
+          });
+    } catch (RestFailure e) {
+      // The text is no known id, but it may still be an id prefix or a name.
+      if (!e.isNotFound() || kind.isWholeId(id)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static void requireRegion(Kind kind, ResolvedResource found, Optional<String> region)
+      throws CommandFailure {
+    if (region.isPresent() && !region.get().equals(found.region())) {
+      throw CommandFailure.notFound(
+          "%s %s is in region %s, not in %s"
+              .formatted(kind.noun, found.id(), found.region(), region.get()));
+    }
+  }
+
+  private List<ResolvedResource> named(
+      Kind kind, String name, Optional<String> region, UnaryOperator<List<SnapshotJson>> choice)
+      throws IOException, InterruptedException {
+    return switch (kind) {
+      case IMAGE -> lookUp(name, region);
+      case SNAPSHOT -> {
+        List<SnapshotJson> named =
+            client.call(ImageApi.LIST_SNAPSHOTS, in(region).search(name)).snapshots().stream()
+                .filter(snapshot -> snapshot.name().equals(name))
+                .toList();
+        yield choice.apply(named).stream().map(ResolvedResource::of).toList();
+      }
+      case KEY ->
+          client.call(KeyApi.LIST_KEYS, in(region)).keys().stream()
+              .filter(key -> isNamed(key, name))
+              .map(ResolvedResource::of)
+              .toList();
+      case JOB, OPERATION -> List.of();
+    };
+  }
+
+  private List<ResolvedResource> lookUp(String name, Optional<String> region)
+      throws IOException, InterruptedException {
+    try {
+      ImageLookup query = new ImageLookup(Optional.of(name), region);
+      return List.of(ResolvedResource.of(client.call(VersionApi.LOOK_UP_IMAGE, query)));
+    } catch (RestFailure e) {
+      // An unknown name may still be an id prefix. Other errors are passed on, because they list
+      // the existing versions or regions.
+      if (e.is(RefusalReason.NO_SUCH_IMAGE)) {
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isNamed(KeyJson key, String name) {
+    return key.name().equals(name)
+        || key.aliases().contains(name)
+        || key.aliases().contains("alias/" + name);
+  }
+
+  private static List<SnapshotJson> likeliest(List<SnapshotJson> all) {
+    List<SnapshotJson> usable = preferred(all, each -> !each.status().is(SnapshotJson.Status.LOST));
+    return preferred(usable, each -> each.sourceSnapshotId().isEmpty());
+  }
+
+  /** Returns the snapshots that match, or all if none does. */
+  private static List<SnapshotJson> preferred(
+      List<SnapshotJson> all, Predicate<SnapshotJson> condition) {
+    List<SnapshotJson> matching = all.stream().filter(condition).toList();
+    return matching.isEmpty() ? all : matching;
+  }
+
+  private List<ResolvedResource> beginningWith(Kind kind, String given, Optional<String> region)
+      throws IOException, InterruptedException {
+    if (!kind.mayBeIdPrefix(given)) {
+      return List.of();
+    }
+    ListFilter all = in(region);
+    ListFilter search = all.search(given);
+    Stream<ResolvedResource> found =
+        switch (kind) {
+          case IMAGE ->
+              client.call(ImageApi.LIST_IMAGES, search).images().stream().map(ResolvedResource::of);
+          case SNAPSHOT ->
+              client.call(ImageApi.LIST_SNAPSHOTS, search).snapshots().stream()
+                  .map(ResolvedResource::of);
+          case KEY -> client.call(KeyApi.LIST_KEYS, all).keys().stream().map(ResolvedResource::of);
+          case JOB ->
+              client.call(JobApi.LIST_JOBS, search).jobs().stream().map(ResolvedResource::of);
+          case OPERATION ->
+              client.call(JobApi.LIST_OPERATIONS, all).operations().stream()
+                  .map(ResolvedResource::of);
+        };
+    return found.filter(each -> each.id().startsWith(given)).toList();
+  }
+
+  private static ListFilter in(Optional<String> region) {
+    return region.map(ListFilter.NONE::region).orElse(ListFilter.NONE);
+  }
+
+  private static String candidates(Kind kind, String given, List<ResolvedResource> found) {
+    Instant now = Instant.now();
+    return "\"%s\" means %d %ss; use one of these ids:".formatted(given, found.size(), kind.noun)
+        + found.stream().map(each -> "\n  " + each.line(now)).collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.cli.argument;
+
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.transfer.TransferOffer;
+import io.sealift.protocol.message.TransferMode;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option {@code --transfer} of copies, imports and exports. */
+public final class TransferModeOption {
+
+  @Option(
+      names = "--transfer",
+      paramLabel = "MODE",
+      description =
+          "How blocks are sent; by default as the cluster's settings say, or for an import its"
+              + " rule. compact: a patch against the older version; plain: skips only equal blocks;"
+              + " auto: compact below 32 MB/s, else plain; full: all blocks, also those that the"
+              + " region has. An export never gets a patch.")
+  private @Nullable TransferMode transfer;
+
+  /** Returns the API's name of the chosen transfer mode, or empty if the option is absent. */
+  public Optional<String> word() {
+    return Optional.ofNullable(transfer).map(TransferMode::word);
+  }
+
+  /**
+   * Returns the transfer mode that the user has chosen, or else the coordinator's default, which
+   * {@code word} names.
+   */
+  public TransferMode orDefault(String word) {
+    return transfer == null ? TransferOffer.transferOf(word) : transfer;
+  }
+
+  /**
+   * Returns the transfer mode for an export, and checks that the cluster's setting allows it. For
+   * exports, only the client can enforce that setting.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
+   */
+  public TransferMode requireAllowedBy(String setting) throws CommandFailure {
+    Optional<String> refusal = orDefault(setting).refusalUnder(TransferOffer.transferOf(setting));
+    if (refusal.isPresent()) {
+      throw CommandFailure.refused("--transfer: " + refusal.get());
+    }
+    return orDefault(setting);
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.cli.argument;
+
+import io.sealift.client.ImageNames;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.trust.DigestCheck;
+import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.client.trust.UntrustedImageException;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.runtime.privilege.RootPathChecks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The option {@code --trust}, which names a file with trusted publishers' SSH keys. It is for
+ * commands that read an image once, such as {@code image export}.
+ */
+public final class TrustedPublishersOption {
+  /**
+   * The value of {@code --trust} that removes a signature requirement that an earlier command has
+   * saved.
+   */
+  public static final String NONE = "none";
+
+  @Option(
+      names = "--trust",
+      paramLabel = "FILE",
+      description =
+          "Accept only a version that one of the public SSH keys in this file has signed.")
+  private @Nullable Path file;
+
+  /** Checks an image before its first byte is read. */
+  public interface ImageVerifier {
+    /**
+     * Verifies the image against the typed name and the trust file, if any.
+     *
+     * @throws UntrustedImageException if the digest does not match, or a required signature is
+     *     missing
+     */
+    void require(String typed, ImageJson image) throws UntrustedImageException;
+  }
+
+  /**
+   * Loads the trusted keys, and returns a verifier for images. Call it before any request, so that
+   * a bad file fails early. Without {@code --trust}, the verifier checks only the image's digest.
+   *
+   * @throws CommandFailure with {@code USAGE} if the file is missing, or is not a list of public
+   *     SSH keys
+   */
+  public ImageVerifier open(UserMessages notes) throws IOException, CommandFailure {
+    if (file != null) {
+      RootPathChecks.requireSafeContent(file);
+    }
+    Optional<TrustedKeysFile> trust =
+        file == null ? Optional.empty() : Optional.of(TrustedKeysFile.read(file));
+    return (typed, image) -> {
+      DigestCheck.require(typed, image);
+      if (trust.isPresent()) {
+        notes.accept(
+            "%s is signed by %s"
+                .formatted(ImageNames.version(image), trust.get().require(typed, image)));
+      }
+    };
+  }
+}

@@ -1,0 +1,130 @@
+package io.sealift.cli.command;
+
+import io.sealift.cli.argument.DurationArgumentParser;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ImageNames;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.TargetJson;
+import io.sealift.protocol.api.TargetStateName;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+
+/** A command that can follow a job to its end. */
+public abstract class AbstractJobWatchingCommand extends ClientCommand {
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      converter = TimeoutConverter.class,
+      description = "End with 1 after this time, as 90s or 2h. Nothing is cancelled.")
+  private @Nullable Duration timeout;
+
+  static final class TimeoutConverter implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      return DurationArgumentParser.parse(text, 1, 366);
+    }
+  }
+
+  @Override
+  protected final Optional<Duration> timeout() {
+    return Optional.ofNullable(timeout);
+  }
+
+  /** Shows the job's progress, and returns the job when it has ended. */
+  protected final JobJson follow(ApiClient client, String jobId)
+      throws IOException, InterruptedException {
+    return follow(client, jobId, region -> true);
+  }
+
+  /**
+   * Waits for all jobs of a copy request, and prints each job's result. Returns an unsuccessful job
+   * if there is one, and otherwise the first job.
+   */
+  protected final JobJson follow(ApiClient client, SubmittedCopyRequest copy)
+      throws IOException, InterruptedException {
+    List<JobJson> ended = new ArrayList<>();
+    for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
+      JobJson job = follow(client, each.getKey(), each.getValue()::contains);
+      ended.add(printEnd(job, each.getKey()) == ExitCode.DONE ? ended.size() : 0, job);
+    }
+    return ended.get(0);
+  }
+
+  /**
+   * Shows the progress of the job's targets in the given regions, and returns the job when these
+   * targets have ended.
+   */
+  protected final JobJson follow(ApiClient client, String jobId, Predicate<String> regions)
+      throws IOException, InterruptedException {
+    onEarlyEnd(
+        "still running: %s, or %s"
+            .formatted(
+                program().command("job watch", jobId), program().command("job cancel", jobId)));
+    JobJson ended;
+    try (ProgressDisplay display = progress()) {
+      ended = new JobWatcher(client, jobId, waits(), program()).awaitEnd(display, regions);
+    }
+    sites().await();
+    return ended;
+  }
+
+  /**
+   * Formats the total and the transferred bytes of a successful job. Empty if the transfer saved
+   * nothing.
+   */
+  private static String sent(JobJson job) {
+    long total = 0;
+    long sent = 0;
+    for (TargetJson target : job.targets()) {
+      total += target.bytesTotal();
+      sent += target.bytesTransferred().orElse(0L);
+    }
+    boolean succeeded = JobWatcher.exitCode(job) == ExitCode.DONE;
+    return succeeded && sent < total
+        ? ", %s, %s sent".formatted(QuantityFormat.bytes(total), QuantityFormat.bytes(sent))
+        : "";
+  }
+
+  protected final ExitCode printEnd(JobJson job, String jobId) {
+    String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
+    printout.line("%s: %s%s".formatted(name, DisplayText.constant(job.state().text()), sent(job)));
+    JobWatcher.failure(job).ifPresent(this::note);
+    JobWatcher.remedies(job).forEach(remedy -> note(program().hint(remedy)));
+    if (job.kind().is(JobKind.COPY)
+        && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")) {
+      explainSmallSaving(job);
+    }
+    return JobWatcher.exitCode(job);
+  }
+
+  /**
+   * Suggests {@code --transfer compact} if the copy of a version after the first sent more than
+   * half of its bytes.
+   */
+  private void explainSmallSaving(JobJson job) {
+    boolean sentMost =
+        job.targets().stream()
+            .anyMatch(
+                target ->
+                    target.state().is(TargetStateName.AVAILABLE)
+                        && 2 * target.bytesTransferred().orElse(0L) > target.bytesTotal());
+    if (isInteractive() && job.version().orElse(0) > 1 && sentMost) {
+      note("on a fast link, a copy without a rule gets no patch; --transfer compact may send less");
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.argument.UrlPathIdValidator;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
+import io.sealift.protocol.api.KeyPermission;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code account key-create}: creates another access key, and shows its secret once. */
+@Command(
+    name = "key-create",
+    description =
+        "Create another access key, such as one for a host or a CI job. It is shown only once,"
+            + " as one line for SEALIFT_LOGIN or 'sealift login'. --json also has the id and the"
+            + " secret, for SDKs. Administrators only.")
+public final class AccessKeyCreateCommand extends ClientCommand {
+  @Parameters(paramLabel = "ACCOUNT", description = "The account's id.")
+  private String accountId = "";
+
+  @Option(
+      names = "--allow",
+      paramLabel = "pull|push|seed",
+      description =
+          "pull lists, shows and reads images. push also imports new versions. seed only fills an"
+              + " existing version from a file, and needs --region and --image. By default, the key"
+              + " has all rights of its account.")
+  private @Nullable KeyPermission allow;
+
+  @Option(
+      names = {"-r", "--region"},
+      paramLabel = "REGION",
+      split = ",",
+      description = "With --allow: only in these regions.")
+  private List<String> regions = List.of();
+
+  @Option(
+      names = "--image",
+      paramLabel = "NAME",
+      split = ",",
+      description = "With --allow: only these names, as web, or OWNER/web for a shared one.")
+  private List<String> images = List.of();
+
+  @Mixin private ExpiryOption expiry = new ExpiryOption();
+  @Mixin private KafkaProducerFiles producer = new KafkaProducerFiles();
+
+  @Option(
+      names = "--description",
+      paramLabel = "TEXT",
+      description = "Who uses the key, such as the host's name.")
+  private @Nullable String description;
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    String account = UrlPathIdValidator.require("ACCOUNT", accountId);
+    if (allow == null && !(regions.isEmpty() && images.isEmpty())) {
+      throw CommandFailure.usage("--region and --image need --allow pull, push or seed");
+    }
+    List<RegionId> ids = new ArrayList<>();
+    for (String region : regions) {
+      ids.add(RegionResolver.id("--region", region));
+    }
+    AccessKeyRequest request =
+        new AccessKeyRequest(
+            Optional.ofNullable(allow),
+            unlessEmpty(ids),
+            unlessEmpty(images),
+            expiry.seconds(),
+            Optional.ofNullable(description),
+            producer.request());
+    var made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request);
+    printout.result(made, producer.handOut(made, client.settings(), printout, notes()));
+    sites().await();
+  }
+
+  /**
+   * Omits an empty list from a request. The API rejects empty lists, and treats an absent one as no
+   * limit.
+   */
+  static <T> Optional<List<T>> unlessEmpty(List<T> items) {
+    return items.isEmpty() ? Optional.empty() : Optional.of(items);
+  }
+}

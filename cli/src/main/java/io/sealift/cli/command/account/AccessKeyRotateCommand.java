@@ -1,0 +1,95 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.AccessScopeJson;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.AccessKeyJson;
+import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
+import io.sealift.protocol.api.AccountApi.DisableRequest;
+import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.api.OpenEnum;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * {@code account key-rotate}: creates an access key, shows it, and disables the old one. The old
+ * one is not deleted, so that it can be enabled again for a forgotten client.
+ */
+@Command(
+    name = "key-rotate",
+    description =
+        "Replace an access key: create a new one with the same scope, and disable the old one. The"
+            + " new login is shown only once. Administrators only.")
+public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
+  @Mixin private ExpiryOption expiry = new ExpiryOption();
+  @Mixin private KafkaProducerFiles producer = new KafkaProducerFiles();
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
+    AccessKeyRequest successor = successor(client);
+    NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);
+    Map<String, String> login = producer.handOut(made, client.settings(), printout, notes());
+    Map<String, Object> behind = Map.of();
+    try {
+      client.call(disabling, new DisableRequest(Optional.of(made.accessKeyId())));
+      behind = sitesBehind(successor.regions().orElse(List.of()));
+    } finally {
+      // Print the new key even if disabling the old key fails, because its secret cannot be fetched
+      // again.
+      printout.result(made, login, behind);
+    }
+  }
+
+  /** Builds the request for a new access key with the old key's scope and description. */
+  private AccessKeyRequest successor(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    AccessKeyJson old = listed(client);
+    if (!old.enabled()) {
+      note(
+          "%s was already disabled; if you have rotated it before, delete the key from that time"
+              .formatted(key()));
+    }
+    if (expiry.seconds().isEmpty() && old.expiresAt().isPresent()) {
+      throw CommandFailure.usage(
+          "the old key has an expiry; give one for the new key, as --expires 90d");
+    }
+    if (old.kafka().orElse(false) && !producer.isWanted()) {
+      throw CommandFailure.usage(
+          "the old key is for a Kafka producer; name a directory for the new one, as --kafka DIR");
+    }
+    Optional<AccessScopeJson> scope = old.scope();
+    return new AccessKeyRequest(
+        scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty(),
+        scope.map(AccessScopeJson::regions).flatMap(AccessKeyCreateCommand::unlessEmpty),
+        scope.map(AccessScopeJson::images).flatMap(AccessKeyCreateCommand::unlessEmpty),
+        expiry.seconds(),
+        old.description(),
+        producer.request());
+  }
+
+  /**
+   * Returns the permission in the old key's scope. Refuses a scope with fields from a newer Sealift
+   * release, because dropping them would give the new key more rights.
+   */
+  private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
+    for (KeyPermission known : KeyPermission.values()) {
+      AccessScopeJson same =
+          new AccessScopeJson(OpenEnum.of(known), scope.regions(), scope.images());
+      if (Objects.equals(ApiJson.tree(same), ApiJson.tree(scope))) {
+        return known;
+      }
+    }
+    throw CommandFailure.refused(
+        "the scope of %s is from a newer release; update this program to rotate the key"
+            .formatted(key()));
+  }
+}

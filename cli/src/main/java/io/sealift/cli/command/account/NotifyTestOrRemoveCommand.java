@@ -1,0 +1,35 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.cli.argument.UrlPathIdValidator;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Empty;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code notify test} and {@code notify remove}: send a test message to a webhook, or remove the
+ * webhook.
+ */
+@Command
+public final class NotifyTestOrRemoveCommand extends ClientCommand {
+  private final ApiRoute<Empty, Empty> route;
+  private final String result;
+
+  @Parameters(paramLabel = "ID", description = "The id from notify list.")
+  private String id = "";
+
+  public NotifyTestOrRemoveCommand(ApiRoute<Empty, Empty> route, String result) {
+    this.route = route;
+    this.result = result;
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    printout.result(client.call(route.of(UrlPathIdValidator.require("ID", id))));
+    printout.line(result + " " + id);
+  }
+}

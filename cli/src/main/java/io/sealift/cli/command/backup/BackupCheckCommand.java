@@ -1,0 +1,103 @@
+package io.sealift.cli.command.backup;
+
+import io.sealift.cli.argument.RecoveryKeyOption;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.client.ApiClient;
+import io.sealift.client.BackupDownloader;
+import io.sealift.client.NoCoordinatorException;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupFileJson;
+import io.sealift.protocol.api.BackupApi.BackupState;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import io.sealift.protocol.api.Remedy;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * {@code backup check}: verifies that the user's recovery key decrypts the last backup of each
+ * machine.
+ */
+@Command(
+    name = "check",
+    description = {
+      "Check that your recovery key opens the last backup of each machine.",
+      "The key stays on this machine, and no backup changes.",
+      "Administrators only."
+    })
+public final class BackupCheckCommand extends ClientCommand {
+  @Mixin private RecoveryKeyOption recoveryKey = new RecoveryKeyOption();
+
+  private record Checked(
+      Optional<RegionId> region, Optional<Instant> lastAt, Optional<String> failure) {
+    List<String> row() {
+      return List.of(
+          region.map(RegionId::value).orElse(MachineBackupJson.HEAD_OFFICE),
+          lastAt.map(at -> QuantityFormat.age(at, Instant.now())).orElse("never"),
+          failure.orElse("opens"));
+    }
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    RecoveryKey key = recoveryKey.require(input());
+    // Wait for machines that have no backup yet, because users run this command right after the
+    // setup.
+    BackupApi.BackupsJson status =
+        BackupWaiter.settled(
+            client,
+            machine ->
+                machine.lastAt().isEmpty()
+                    && (machine.state().is(BackupState.PENDING)
+                        || machine.state().is(BackupState.OFF)));
+    BackupDownloader backups = BackupDownloader.of(client, key).requireCurrentKey();
+    List<Checked> all = new ArrayList<>();
+    for (MachineBackupJson machine : status.machines()) {
+      all.add(check(backups, machine));
+    }
+    printout.result(Map.of("machines", all));
+    printout.line(
+        "This is the cluster's recovery key (fingerprint %s)."
+            .formatted(key.publicHalf().fingerprint()));
+    printout.table(List.of("BACKUP OF", "LAST", "RESULT"), all.stream().map(Checked::row).toList());
+    if (all.stream().anyMatch(one -> one.failure().isPresent())) {
+      throw CommandFailure.failed("not every machine has a backup that opens")
+          .with(Remedy.of("to make new ones", "backup create"));
+    }
+    client.call(BackupApi.NOTE_RECOVERY_KEY_CHECK, new BackupApi.RecoveryKeyProof(key.proof()));
+    printout.line("It opens all of them. Keep it away from the cluster.");
+  }
+
+  private static Checked check(BackupDownloader backups, MachineBackupJson machine)
+      throws IOException, InterruptedException {
+    Optional<BackupFileJson> last =
+        backups.ofMachine(machine.region()).filter(BackupFileJson::inUse).findFirst();
+    Optional<String> failure = Optional.empty();
+    try {
+      backups.open(
+          last.orElseThrow(() -> new IOException(machine.reason().orElse("there is no backup"))),
+          OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // If the coordinator is unavailable, fail the command instead of reporting the backup as
+      // broken.
+      if (e instanceof NoCoordinatorException
+          || (e instanceof RestFailure answer && !answer.isFinalRefusal())) {
+        throw e;
+      }
+      failure = Optional.of(CommandErrorHandler.message(e));
+    }
+    return new Checked(machine.region(), last.map(BackupFileJson::storedAt), failure);
+  }
+}

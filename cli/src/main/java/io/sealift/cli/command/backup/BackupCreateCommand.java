@@ -1,0 +1,45 @@
+package io.sealift.cli.command.backup;
+
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.ExitCode;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupState;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
+/** {@code backup create}: triggers the automatic backups at once, and waits for them. */
+@Command(
+    name = "create",
+    description = {
+      "Back up the head office and all key rings now.",
+      "The cluster also does this by itself, after each change and once a day. A backup contains no"
+          + " images.",
+      "Administrators only."
+    })
+public final class BackupCreateCommand extends ClientCommand {
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException {
+    client.call(BackupApi.CREATE_BACKUP);
+    BackupApi.BackupsJson backups =
+        BackupWaiter.settled(client, machine -> machine.state().is(BackupState.PENDING));
+    printout.result(backups);
+    BackupTable.print(backups, printout);
+    backups
+        .machines()
+        .get(0)
+        .file()
+        .ifPresent(file -> printout.line("The head office's last backup is " + file));
+    for (MachineBackupJson machine : backups.machines()) {
+      if (!machine.state().is(BackupState.SAFE) && !machine.state().is(BackupState.LOCAL)) {
+        CommandErrorHandler.print(
+            err(),
+            "the backup of %s is not safe: %s"
+                .formatted(machine.machine(), machine.reason().orElse("")));
+        exitWith(ExitCode.FAILED);
+      }
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.sealift.cli.command.backup;
+
+import io.sealift.cli.argument.RecoveryKeyOption;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.client.ApiClient;
+import io.sealift.client.BackupDownloader;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.Remedy;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * {@code backup new-key}: generates a recovery key locally, and sends its public key to the
+ * cluster.
+ */
+@Command(
+    name = "new-key",
+    description = {
+      "Replace the recovery key, or create the first one.",
+      "Name the present key with --recovery-key. It signs the new one, so the sites need no"
+          + " command.",
+      "Administrators only."
+    })
+public final class BackupNewKeyCommand extends ClientCommand {
+  @Mixin private RecoveryKeyOption recoveryKey = new RecoveryKeyOption();
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    Optional<RecoveryKey> old = recoveryKey.read(input());
+    if (old.isEmpty() && client.call(BackupApi.LIST_BACKUP_FILES).recoveryKeys().isPresent()) {
+      throw CommandFailure.refused("the cluster has a recovery key: name it with --recovery-key")
+          .with(
+              Remedy.of(
+                  "if it is lost, run at the head office",
+                  "server init",
+                  "--host",
+                  "HOST",
+                  "--new-recovery-key"));
+    }
+    RecoveryKey key = RecoveryKey.generate();
+    RecoveryKeys keys =
+        old.isPresent()
+            ? BackupDownloader.of(client, old.get())
+                .requireCurrentKey()
+                .keys()
+                .replacing(old.get(), key)
+            : RecoveryKeys.of(key);
+    // Print the key before sending it, because the request can succeed although its response is
+    // lost.
+    printout.result(
+        Map.of("recoveryKey", key.text(), "fingerprint", key.publicHalf().fingerprint()));
+    printout.line(key.text());
+    if (spec().commandLine().getOut().checkError() || System.out.checkError()) {
+      throw CommandFailure.failed("cannot print the new recovery key, so nothing was changed");
+    }
+    try {
+      client.call(BackupApi.SET_RECOVERY_KEY, new BackupApi.NewRecoveryKey(keys, key.headOffice()));
+    } catch (IOException e) {
+      throw CommandFailure.failed(
+              "the cluster may not have taken this key: " + CommandErrorHandler.message(e), e)
+          .with(Remedy.of("to find out", "backup check", "--recovery-key", "KEYFILE"));
+    }
+    note(
+        "This is the new recovery key. No machine keeps it, so put it into your password manager"
+            + " now.");
+    if (old.isPresent()) {
+      note("Keep the old key for 30 days, because the head office's earlier backups need it.");
+    }
+  }
+}

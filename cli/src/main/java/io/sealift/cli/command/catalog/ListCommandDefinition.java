@@ -1,0 +1,269 @@
+package io.sealift.cli.command.catalog;
+
+import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.command.region.RegionHealthText;
+import io.sealift.cli.command.region.RegionSetCommand;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.client.ImageNames;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.ResourceGroupJson;
+import io.sealift.protocol.api.AccountApi.ResourceGroupsJson;
+import io.sealift.protocol.api.AccountApi.StorageUsage;
+import io.sealift.protocol.api.AccountApi.UsageListJson;
+import io.sealift.protocol.api.AccountApi.WebhookJson;
+import io.sealift.protocol.api.AccountApi.WebhooksJson;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageApi.SnapshotsJson;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobApi.JobsJson;
+import io.sealift.protocol.api.JobApi.OperationsJson;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.KeyApi;
+import io.sealift.protocol.api.KeyApi.KeysJson;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.ListFilter;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.ProgramJson;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.RegionApi.AgentsJson;
+import io.sealift.protocol.api.RegionApi.RegionsJson;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.ScrubJson;
+import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.api.TargetJson;
+import io.sealift.protocol.api.TargetStateName;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Defines a {@code list} command: its API route, filters and columns. Names come first, and whole
+ * ids last, so that usual rows fit into 80 columns.
+ *
+ * @param <A> the coordinator's answer
+ * @param <T> one row
+ * @param filters options that become query parameters
+ */
+public record ListCommandDefinition<A, T>(
+    ApiRoute<ListFilter, A> route,
+    Function<A, List<T>> rows,
+    List<Filter> filters,
+    List<Column<T>> columns) {
+  /** An option that selects rows, and the API's query parameter with the same name. */
+  public record Filter(String name, String label, String description) {}
+
+  /** One column of the table for people. */
+  public record Column<T>(String head, Function<T, Object> value) {
+    String text(T row) {
+      return value.apply(row).toString();
+    }
+  }
+
+  private static final int MOST_TARGETS = 3;
+  private static final int SHORT_KEY = 12;
+
+  private static final Filter REGION = new Filter("region", "REGION", "Only in this region.");
+  private static final Filter LIMIT =
+      new Filter("limit", "N", "At most this many; all by default.");
+
+  public static ListCommandDefinition<JobsJson, JobJson> jobs() {
+    return new ListCommandDefinition<>(
+        JobApi.LIST_JOBS,
+        JobsJson::jobs,
+        List.of(
+            new Filter(
+                "state",
+                "STATE",
+                "Only in this state: running, paused, succeeded, partially-succeeded, failed or"
+                    + " cancelled; archived: those that ended long ago, which are not listed"
+                    + " otherwise."),
+            new Filter("region", "REGION", "Only from or to this region."),
+            LIMIT),
+        List.of(
+            new Column<>("ACCOUNT", JobJson::account),
+            new Column<>("IMAGE", ListCommandDefinition::subject),
+            new Column<>("STATE", DisplayText::state),
+            new Column<>("TO", ListCommandDefinition::targets),
+            created(JobJson::createdAt),
+            new Column<>("ID", JobJson::jobId)));
+  }
+
+  public static ListCommandDefinition<OperationsJson, OperationJson> operations() {
+    return new ListCommandDefinition<>(
+        JobApi.LIST_OPERATIONS,
+        OperationsJson::operations,
+        List.of(LIMIT),
+        List.of(
+            new Column<>("ACCOUNT", OperationJson::account),
+            new Column<>("KIND", work -> DisplayText.constant(work.kind())),
+            new Column<>("NAME", work -> work.subject().orElse("-")),
+            new Column<>("REGION", OperationJson::region),
+            new Column<>("STATE", work -> work.waitingReason().isEmpty() ? "running" : "waiting"),
+            created(OperationJson::createdAt),
+            new Column<>("ID", OperationJson::operationId)));
+  }
+
+  public static ListCommandDefinition<UsageListJson, StorageUsage> usage() {
+    return new ListCommandDefinition<>(
+        AccountApi.LIST_USAGE,
+        UsageListJson::usage,
+        List.of(new Filter("account", "ACCOUNT", "Only this account."), REGION),
+        List.of(
+            new Column<>("ACCOUNT", StorageUsage::accountId),
+            new Column<>("REGION", StorageUsage::region),
+            new Column<>("STORED", usage -> QuantityFormat.bytes(usage.storedBytes())),
+            new Column<>(
+                "QUOTA", usage -> usage.quotaBytes().map(QuantityFormat::bytes).orElse("none"))));
+  }
+
+  public static ListCommandDefinition<SnapshotsJson, SnapshotJson> snapshots() {
+    return new ListCommandDefinition<>(
+        ImageApi.LIST_SNAPSHOTS,
+        SnapshotsJson::snapshots,
+        List.of(
+            REGION, new Filter("search", "TEXT", "Only with this text in the name or id."), LIMIT),
+        List.of(
+            new Column<>("NAME", SnapshotJson::name),
+            new Column<>("REGION", SnapshotJson::region),
+            new Column<>("STATUS", snapshot -> DisplayText.constant(snapshot.status())),
+            new Column<>("SIZE", snapshot -> QuantityFormat.bytes(snapshot.sizeBytes())),
+            new Column<>("STORED", snapshot -> QuantityFormat.bytes(snapshot.storedBytes())),
+            new Column<>("KEY", snapshot -> shortKey(snapshot.keyName())),
+            new Column<>("ID", SnapshotJson::snapshotId)));
+  }
+
+  public static ListCommandDefinition<KeysJson, KeyJson> keys() {
+    return new ListCommandDefinition<>(
+        KeyApi.LIST_KEYS,
+        KeysJson::keys,
+        List.of(REGION),
+        List.of(
+            new Column<>("NAME", key -> key.name().equals(key.keyId().value()) ? "-" : key.name()),
+            new Column<>("REGION", KeyJson::region),
+            new Column<>("STATE", ListCommandDefinition::state),
+            new Column<>("ID", KeyJson::keyId),
+            new Column<>("DESCRIPTION", ListCommandDefinition::description)));
+  }
+
+  public static ListCommandDefinition<ResourceGroupsJson, ResourceGroupJson> resourceGroups() {
+    return new ListCommandDefinition<>(
+        AccountApi.LIST_RESOURCE_GROUPS,
+        ResourceGroupsJson::resourceGroups,
+        List.of(),
+        List.of(
+            new Column<>("NAME", ResourceGroupJson::name),
+            created(ResourceGroupJson::createdAt),
+            new Column<>("ID", ResourceGroupJson::resourceGroupId)));
+  }
+
+  public static ListCommandDefinition<WebhooksJson, WebhookJson> webhooks() {
+    return new ListCommandDefinition<>(
+        AccountApi.LIST_WEBHOOKS,
+        WebhooksJson::webhooks,
+        List.of(),
+        List.of(
+            new Column<>("TO", WebhookJson::origin),
+            new Column<>("PENDING", WebhookJson::pendingEvents),
+            new Column<>("FAILURE", hook -> hook.failure().orElse("-")),
+            new Column<>("ID", WebhookJson::webhookId)));
+  }
+
+  public static ListCommandDefinition<RegionsJson, RegionJson> regions() {
+    return new ListCommandDefinition<>(
+        RegionApi.LIST_REGIONS,
+        RegionsJson::regions,
+        List.of(),
+        List.of(
+            new Column<>("REGION", RegionJson::region),
+            new Column<>("AGENTS", RegionJson::agents),
+            new Column<>("RUNNING", RegionJson::running),
+            new Column<>("WAITING", RegionJson::waiting),
+            new Column<>("STORAGE", RegionHealthText::store),
+            new Column<>("KEYS", RegionHealthText::keys),
+            new Column<>("FREE", region -> RegionHealthText.space(region, region.storeFreeBytes())),
+            new Column<>(
+                "TOTAL", region -> RegionHealthText.space(region, region.storeTotalBytes())),
+            new Column<>("VIA", region -> region.via().map(RegionId::value).orElse("-")),
+            new Column<>("LIMIT", region -> RegionSetCommand.limit(region.limitBytesPerSecond())),
+            new Column<>("SCRUB", region -> scrub(region.scrub())),
+            new Column<>("MAX OFFLINE", RegionSetCommand::offlineLimit),
+            new Column<>(
+                "SEALIFT", region -> region.program().map(ProgramJson::words).orElse("unknown"))));
+  }
+
+  public static ListCommandDefinition<AgentsJson, AgentJson> agents() {
+    return new ListCommandDefinition<>(
+        RegionApi.LIST_AGENTS,
+        AgentsJson::agents,
+        List.of(),
+        List.of(
+            new Column<>("AGENT", AgentJson::agentId),
+            new Column<>("REGION", AgentJson::region),
+            new Column<>("STATE", agent -> agent.alive() ? "up" : "down"),
+            new Column<>("ADDRESS", AgentJson::blockEndpoint),
+            new Column<>("SEALIFT", agent -> agent.program().words())));
+  }
+
+  private static <T> Column<T> created(Function<T, Instant> time) {
+    return new Column<>("CREATED", row -> QuantityFormat.age(time.apply(row), Instant.now()));
+  }
+
+  private static String scrub(ScrubJson scrub) {
+    if (scrub.running()) {
+      return "running";
+    }
+    return scrub.everySeconds() == 0
+        ? "off"
+        : "every " + QuantityFormat.duration(scrub.everySeconds());
+  }
+
+  /**
+   * Names a job's image. Repairs are marked, because the cluster may have started them without a
+   * user.
+   */
+  private static String subject(JobJson job) {
+    return ImageNames.version(job) + (job.kind().is(JobKind.REPAIR) ? " (repair)" : "");
+  }
+
+  private static String shortKey(String key) {
+    return key.startsWith(KeyId.PREFIX) && key.length() > SHORT_KEY
+        ? key.substring(0, SHORT_KEY)
+        : key;
+  }
+
+  private static String state(KeyJson key) {
+    return DisplayText.constant(key.state())
+        + (key.missingVersions().isPresent() ? ", versions missing" : "");
+  }
+
+  private static String description(KeyJson key) {
+    return key.owner().isPresent() ? key.description() : "the region's own key";
+  }
+
+  private static String targets(JobJson job) {
+    List<String> targets =
+        job.targets().stream().map(target -> target.region() + progress(job, target)).toList();
+    return targets.size() > MOST_TARGETS ? targets.size() + " regions" : String.join(", ", targets);
+  }
+
+  /**
+   * Formats a target's percentage or state for the job list. Empty if the job's state column
+   * already implies it.
+   */
+  private static String progress(JobJson job, TargetJson target) {
+    if (target.state().is(TargetStateName.CREATING)) {
+      return " " + target.progress() + "%" + JobWatcher.waitsFor(target);
+    }
+    boolean isClear =
+        target.state().isAnyOf(TargetStateName.AVAILABLE, TargetStateName.CANCELLED)
+            || job.state().is(JobState.FAILED);
+    return isClear ? "" : " " + DisplayText.constant(target.state()) + JobWatcher.waitsFor(target);
+  }
+}

@@ -1,0 +1,119 @@
+package io.sealift.cli.command.catalog;
+
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.JobWatcher;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobApi.JobsJson;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.ListFilter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+
+/** {@code list}: prints all objects of one kind, as a table or as the API's JSON. */
+@Command(name = "list", aliases = "ls")
+public final class ResourceListCommand extends ClientCommand {
+  private static final String REGION = "region";
+  private static final String STATE = "state";
+  private static final String LIMIT = "limit";
+
+  /** The number of archived jobs that the API returns per page. */
+  private static final int ARCHIVE_PAGE = 100;
+
+  private final ListCommandDefinition<?, ?> listing;
+
+  public ResourceListCommand(ListCommandDefinition<?, ?> listing) {
+    this.listing = listing;
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    Map<String, String> query = new TreeMap<>();
+    for (ListCommandDefinition.Filter filter : listing.filters()) {
+      String value =
+          spec().commandLine().getParseResult().matchedOptionValue("--" + filter.name(), "");
+      if (!value.isEmpty()) {
+        query.put(filter.name(), filter.name().equals(STATE) ? constant(value) : value);
+      }
+    }
+    print(listing, client, new ListFilter(query));
+  }
+
+  private <A, T> void print(
+      ListCommandDefinition<A, T> shown, ApiClient client, ListFilter selected)
+      throws IOException, InterruptedException, CommandFailure {
+    // Administrators see the jobs and operations of all accounts, with the account in the first
+    // column. Archived jobs are an exception: they can be listed for only one account.
+    boolean hasAccounts = List.of(JobApi.LIST_JOBS, JobApi.LIST_OPERATIONS).contains(shown.route());
+    boolean isArchive = "ARCHIVED".equals(selected.parameters().get(STATE));
+    Optional<AccountId> overseer =
+        hasAccounts && !isArchive ? administratorAccount(client) : Optional.empty();
+    ListFilter filter = overseer.isPresent() ? selected.allAccounts() : selected;
+    Map<String, String> query = filter.parameters();
+    A answer = client.call(shown.route(), filter);
+    if (answer instanceof JobsJson first && isArchive) {
+      // The archive rejects requests while others read it, so retry for longer instead of losing
+      // the pages read so far.
+      JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
+      answer = shown.route().answer().cast(all);
+    }
+    List<T> rows = shown.rows().apply(answer);
+    if (rows.isEmpty() && query.containsKey(REGION)) {
+      // Check that the region exists, so that a typo gives an error instead of an empty list.
+      RegionResolver.requireKnown(client, query.get(REGION));
+    }
+    boolean hasOthers =
+        overseer.isPresent()
+            && rows.stream()
+                .map(shown.columns().get(0).value())
+                .anyMatch(account -> !account.equals(overseer.get()));
+    int hidden = hasAccounts && !hasOthers ? 1 : 0;
+    List<ListCommandDefinition.Column<T>> columns = shown.columns().stream().skip(hidden).toList();
+    printout.result(answer);
+    printout.table(
+        columns.stream().map(ListCommandDefinition.Column::head).toList(),
+        rows.stream()
+            .map(row -> columns.stream().map(column -> column.text(row)).toList())
+            .toList());
+  }
+
+  /**
+   * Fetches the remaining pages of archived jobs. The archive caps its page size regardless of the
+   * limit.
+   */
+  private static JobsJson withFurtherPages(ApiClient client, ListFilter filter, JobsJson first)
+      throws IOException, InterruptedException {
+    String limit = filter.parameters().get(LIMIT);
+    int wanted =
+        limit == null ? first.total() : Math.min(first.total(), Integer.parseInt(limit.strip()));
+    List<JobJson> jobs = new ArrayList<>(first.jobs());
+    // Advance by whole pages, because the offset also counts unreadable records. Jobs that are
+    // archived meanwhile shift the list, so add their number to the offset.
+    int passed = ARCHIVE_PAGE;
+    int newer = 0;
+    while (passed < wanted) {
+      ListFilter next = limit == null ? filter : filter.limit(wanted - passed);
+      JobsJson page = client.call(JobApi.LIST_JOBS, next.offset(passed + newer));
+      int added = page.total() - first.total();
+      if (added == newer) {
+        jobs.addAll(page.jobs());
+        passed += ARCHIVE_PAGE;
+      }
+      newer = added;
+    }
+    return wanted > ARCHIVE_PAGE ? new JobsJson(jobs, first.total()) : first;
+  }
+
+  private static String constant(String words) {
+    return words.toUpperCase(Locale.ROOT).replace('-', '_').replace(' ', '_');
+  }
+}

@@ -1,0 +1,166 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.argument.TransferModeOption;
+import io.sealift.client.ApiJson;
+import io.sealift.client.ImageNames;
+import io.sealift.client.follow.FollowDiskCache;
+import io.sealift.client.follow.TemplateReconciler;
+import io.sealift.client.follow.TemplateSpec;
+import io.sealift.client.format.ImageFormat;
+import io.sealift.client.layout.ExportFileLayout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteImageCatalog;
+import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.client.transfer.DiskDownload;
+import io.sealift.client.transfer.PartialExportFile;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.SignatureJson;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.file.SidecarFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Supplies one run of {@code image follow} with the catalogue and the disks of its region. It
+ * exports each version over the files of the last one, so that only the changes arrive. One thread
+ * uses it.
+ */
+final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
+  private final FollowDiskCache cache;
+  private final SiteRequestRouter sites;
+  private final Supplier<ProgressDisplay> displays;
+  private final UserMessages notes;
+  private Optional<SiteImageCatalog> catalog = Optional.empty();
+  private Optional<IOException> failure = Optional.empty();
+  private long receivedBytes;
+
+  /**
+   * Creates the source for one run of {@code image follow}.
+   *
+   * @param displays creates a progress display for each disk
+   */
+  FollowedImageDownloader(
+      FollowDiskCache cache,
+      SiteRequestRouter sites,
+      Supplier<ProgressDisplay> displays,
+      UserMessages notes) {
+    this.cache = cache;
+    this.sites = sites;
+    this.displays = displays;
+    this.notes = notes;
+  }
+
+  SiteRequestRouter sites() {
+    return sites;
+  }
+
+  long receivedBytes() {
+    return receivedBytes;
+  }
+
+  /** Fetches the site's catalogue once, and caches the result or the failure. */
+  @Override
+  public SiteImageCatalog catalog() throws IOException, InterruptedException {
+    if (catalog.isEmpty() && failure.isEmpty()) {
+      Optional<String> name = ImageName.parse(cache.entry().image()).map(ImageName::name);
+      try {
+        catalog =
+            Optional.of(sites.askOnlySite(cache.entry().region().value(), site -> site.list(name)));
+      } catch (IOException e) {
+        failure = Optional.of(e);
+      }
+    }
+    return catalog.orElseThrow(failure::orElseThrow);
+  }
+
+  /** Whether the region has lost its latest version, as after the replacement of its machine. */
+  boolean hasLostLatest() throws InterruptedException {
+    try {
+      return catalog().find(cache.entry().image()).image().status().is(ImageStatus.LOST);
+    } catch (IOException e) {
+      return false; // The error is cached, and the next call of catalog() throws it again.
+    }
+  }
+
+  /**
+   * Returns a string for detecting changes of the latest version. It changes with each release,
+   * rollback and signature. Empty if the site offers no version.
+   */
+  Optional<String> wanted() throws InterruptedException {
+    try {
+      SiteImage latest = catalog().find(cache.entry().image());
+      return latest
+          .history()
+          .map(
+              history ->
+                  ApiJson.line(
+                      List.of(
+                          latest.image().version(),
+                          latest.image().digest(),
+                          history.stamp(),
+                          latest.image().signatures().orElse(List.of()).stream()
+                              .map(SignatureJson::signer)
+                              .toList())));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public List<TemplateSpec.DiskSize> sizes(ImageJson image)
+      throws IOException, InterruptedException, CommandFailure {
+    List<TemplateSpec.DiskSize> sizes = new ArrayList<>();
+    // Take the sizes from the segment lists, because only those are verified against the digest.
+    for (DiskDownload download : downloads(image)) {
+      sizes.add(
+          new TemplateSpec.DiskSize(
+              download.sizeBytes(),
+              download.layout(ImageFormat.QCOW2, (done, total) -> {}).sizeBytes()));
+    }
+    return sizes;
+  }
+
+  private List<DiskDownload> downloads(ImageJson image)
+      throws IOException, InterruptedException, CommandFailure {
+    DiskDownload.DownloadSettings route =
+        ImageExportCommand.route(
+            sites, image, ConnectionsOption.USUAL, new TransferModeOption(), notes);
+    return IntStream.range(0, image.disks().size())
+        .mapToObj(number -> new DiskDownload(route, number))
+        .toList();
+  }
+
+  @Override
+  public List<Path> export(ImageJson image)
+      throws IOException, InterruptedException, CommandFailure {
+    List<Path> files = new ArrayList<>();
+    for (DiskDownload download : downloads(image)) {
+      Path file = cache.disk(download.number());
+      try (ProgressDisplay display = displays.get()) {
+        var shown =
+            new TransferProgressPrinter(display, ImageNames.version(image), download::state, notes);
+        ExportFileLayout layout = download.layout(ImageFormat.QCOW2, shown);
+        try (PartialExportFile part =
+            PartialExportFile.open(
+                SidecarFile.of(file, FollowDiskCache.PART), download.hashes(shown), layout)) {
+          download.toFile(part, file, shown);
+          part.publish(file, true);
+        }
+      }
+      receivedBytes += download.receivedBytes();
+      files.add(file);
+    }
+    notes.accept("received " + QuantityFormat.bytes(receivedBytes));
+    return files;
+  }
+}

@@ -1,0 +1,61 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.command.TerminalCommand;
+import io.sealift.client.input.DiskInput;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.transfer.HashedDisk;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.ImportRequest;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code image digest}: prints the digest that an import of the same files would get. */
+@Command(
+    name = "digest",
+    description = {
+      "Print the digest of a disk image file. Needs no cluster.",
+      "It depends only on the bytes of the disks, so a raw file and its qcow2 have the same digest."
+          + " Compare it with 'image show', or use it as web@DIGEST."
+    })
+public final class ImageDigestCommand extends TerminalCommand {
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The system disk or an OVA, as for 'image import'.")
+  private String argument = "";
+
+  @Mixin private ImportFileOptions files;
+  @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
+
+  private record Result(ImageDigest digest, List<ImportRequest.Disk> disks) {}
+
+  /**
+   * Creates the command.
+   *
+   * @param geometry returns the block and segment sizes for a disk size in bytes
+   */
+  public ImageDigestCommand(LongFunction<SnapshotGeometry> geometry) {
+    this.files = new ImportFileOptions(geometry);
+  }
+
+  @Override
+  protected void run() throws IOException, InterruptedException, CommandFailure {
+    DiskInput given = DiskInput.parse(argument, "FILE");
+    files.check(given);
+    List<HashedDisk> disks;
+    try (ImportInput origin =
+            sourceOptions.resolve(
+                given, environment(), () -> files.downloads(environment()), notes());
+        ProgressDisplay display = progress()) {
+      disks = files.hash(origin, input(), display, notes());
+    }
+    ImageDigest digest = HashedDisk.digest(disks);
+    printout.result(new Result(digest, disks.stream().map(HashedDisk::description).toList()));
+    printout.line(digest + "  " + given.fileName().orElse("-"));
+  }
+}

@@ -1,0 +1,78 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.terminal.CommandHintFormatter;
+import io.sealift.cli.terminal.WaitReasonTracker;
+import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.FailureWithRemedy;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.transfer.ImageUpload;
+import io.sealift.client.transfer.RegionFullException;
+import io.sealift.client.transfer.TransferOffer;
+import io.sealift.client.transfer.TransferProgress;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.TargetStateName;
+import io.sealift.protocol.api.TransferApi;
+import java.io.IOException;
+
+/** Runs the job of an import to its end. */
+final class ImportJobRunner {
+  private static final int MAX_CONFLICTS = 5;
+
+  private final ApiClient client;
+  private final String jobId;
+  private final CommandHintFormatter program;
+
+  ImportJobRunner(ApiClient client, String jobId, CommandHintFormatter program) {
+    this.program = program;
+    this.client = client.withTimeout(JobWatcher.TIMEOUT);
+    this.jobId = jobId;
+  }
+
+  /** Uploads the disks. Returns the job when it has ended. */
+  JobJson run(ImageUpload upload, TransferProgress progress, WaitReasonTracker waits)
+      throws IOException, InterruptedException {
+    JobWatcher watcher = new JobWatcher(client, jobId, waits, program);
+    for (int conflicts = 1; ; conflicts++) {
+      JobJson job = watcher.awaitStart();
+      if (!job.targets().get(0).state().is(TargetStateName.CREATING)) {
+        return watcher.awaitEnd(ProgressDisplay.SILENT);
+      }
+      try {
+        client.call(
+            TransferApi.COMPLETE_IMPORT.of(jobId),
+            upload.run(TransferOffer.ofUpload(client, jobId), progress));
+      } catch (RegionFullException e) {
+        throw new FailureWithRemedy.IoFailure(
+            "region %s is full".formatted(job.targets().get(0).region()),
+            Remedy.of("delete images there, or give up", "job cancel", jobId),
+            e);
+      } catch (RestFailure e) {
+        // The job may be paused or cancelled: read its state again.
+        if (!e.isConflict() || conflicts > MAX_CONFLICTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Cancels a job that cannot succeed. Returns the outcome in words. */
+  String cancel() throws InterruptedException {
+    try {
+      client.withTimeout(JobWatcher.START_TIMEOUT).call(JobApi.CANCEL_JOB.of(jobId));
+      return "the import was cancelled";
+    } catch (RestFailure e) {
+      return "the import has ended";
+    } catch (IOException e) {
+      return "cancel it with: " + program.command("job cancel", jobId);
+    }
+  }
+
+  /** Returns what to tell a user who leaves the job unfinished. */
+  String leave() {
+    return "if nobody continues the import: " + program.command("job cancel", jobId);
+  }
+}

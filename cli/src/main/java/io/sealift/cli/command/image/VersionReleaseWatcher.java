@@ -1,0 +1,201 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.command.version.ImageNameLookup;
+import io.sealift.cli.terminal.CommandHintFormatter;
+import io.sealift.cli.terminal.WaitReasonTracker;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.api.VersionJson.VersionState;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Follows a version until its rule has brought it to all required regions.
+ *
+ * @param notes receives status messages for the user
+ */
+record VersionReleaseWatcher(
+    ApiClient client,
+    String name,
+    int number,
+    ProgressDisplay display,
+    Consumer<String> notes,
+    WaitReasonTracker waits,
+    CommandHintFormatter program) {
+
+  /** How many recent versions to fetch; enough to include the watched one despite newer imports. */
+  private static final int VERSIONS = 100;
+
+  /**
+   * Returns the version when it is released, or ready under a manual rule.
+   *
+   * @throws CommandFailure if the version cannot be released without a user's action
+   */
+  VersionJson await() throws IOException, InterruptedException, CommandFailure {
+    Map<String, String> reasons = new HashMap<>();
+    RetryLoop retries = new RetryLoop(Backoff.POLL);
+    while (true) {
+      NameJson named =
+          ImageNameLookup.find(client.withTimeout(JobWatcher.TIMEOUT), name, VERSIONS)
+              .orElseThrow(() -> failure("was deleted"));
+      VersionJson version =
+          named.versions().stream()
+              .filter(each -> each.version() == number)
+              .findFirst()
+              .orElseThrow(() -> failure("was deleted"));
+      if (isDone(named.rule(), version, reasons)) {
+        // Close the progress bars first, so that the final line appears below them.
+        display.close();
+        named.rule().ifPresent(this::nameLeftOut);
+        notes.accept(end(named, version));
+        return version;
+      }
+      if (version.state().is(VersionState.WAITING)) {
+        showTurn(named);
+      } else {
+        waits.set(unfinished(version));
+      }
+      retries.pause();
+    }
+  }
+
+  private void nameLeftOut(NameJson.Rule rule) {
+    rule.regions().stream()
+        .filter(region -> region.leftOut() && region.versionsBehind() > 0)
+        .forEach(region -> notes.accept(region.region() + ": left out; it catches up by itself"));
+  }
+
+  /**
+   * Prints which other version must be released before the watched version, and why that other
+   * version's copies are delayed.
+   */
+  private void showTurn(NameJson named) {
+    StringBuilder line = new StringBuilder("%s:%d waits for its turn".formatted(name, number));
+    for (VersionJson other : named.versions()) {
+      if (other.state().is(VersionState.CANDIDATE)) {
+        line.append(" after %s:%s".formatted(name, other.version()));
+        other.regions().stream()
+            .filter(copy -> copy.reason().isPresent())
+            .forEach(copy -> line.append("; ").append(reason(copy)));
+      }
+    }
+    waits.print(line.toString());
+  }
+
+  private String unfinished(VersionJson version) {
+    List<String> regions =
+        awaited(version).stream()
+            .map(
+                copy ->
+                    copy.reason().isPresent()
+                        ? reason(copy)
+                        : "%s: %d %%".formatted(copy.region(), copy.progress()))
+            .toList();
+    return "%s:%d waits for %s"
+        .formatted(name, number, regions.isEmpty() ? "its release" : String.join("; ", regions));
+  }
+
+  private static List<VersionCopy> awaited(VersionJson version) {
+    return version.regions().stream()
+        .filter(copy -> version.waitsFor().contains(copy.region()))
+        .toList();
+  }
+
+  private String end(NameJson named, VersionJson version) {
+    if (named.rule().isEmpty()) {
+      return "%s has no replication rule; to set one: %s"
+              .formatted(name, program.command("image replicate", name, "--to", "REGION"))
+          + (number == 1 ? "; for a version of another image, import it with --name" : "");
+    }
+    String reference = name + ":" + number;
+    return version.state().is(VersionState.READY)
+        ? "%s is ready; after your test: %s"
+            .formatted(reference, program.command("image release", reference))
+        : reference + " is released";
+  }
+
+  private boolean isDone(
+      Optional<NameJson.Rule> rule, VersionJson version, Map<String, String> reasons)
+      throws CommandFailure {
+
+    if (version.state().is(VersionState.SKIPPED)) {
+      throw failure("was skipped, because a newer version took its turn");
+    }
+    if (version.state().is(VersionState.WITHDRAWN)) {
+      throw failure("was withdrawn");
+    }
+    if (version.state().is(VersionState.UNSIGNED)) {
+      throw failure(
+          "is not released, because no key of its rule has signed it; repeat the import with --sign"
+              + " and such a key");
+    }
+    List<VersionCopy> awaited = awaited(version);
+    if (version.needsUser()) {
+      throw failure(
+          "needs you: "
+              + awaited.stream()
+                  .filter(copy -> copy.reason().isPresent())
+                  .map(this::reason)
+                  .collect(Collectors.joining("; ")));
+    }
+    show(version, awaited, reasons);
+    boolean isManual = rule.filter(NameJson.Rule::manual).isPresent();
+    if (version.state().is(VersionState.READY)
+        && !isManual
+        && rule.filter(NameJson.Rule::held).isPresent()) {
+      throw failure(
+          "is not released until an administrator runs: " + program.command("confirm-restore"));
+    }
+    return awaited.isEmpty()
+        && (version.state().is(VersionState.RELEASED)
+            || (version.state().is(VersionState.READY) && isManual));
+  }
+
+  private void show(VersionJson version, List<VersionCopy> awaited, Map<String, String> reasons) {
+    long total =
+        version.regions().stream().mapToLong(copy -> copy.bytesTotal().orElse(0L)).max().orElse(0);
+    for (VersionCopy copy : version.regions()) {
+      String region = copy.region().value();
+      if (awaited.contains(copy) || reasons.containsKey(region)) {
+        String reason = copy.reason().orElse("");
+        if (!reason.equals(reasons.put(region, reason)) && !reason.isEmpty()) {
+          waits.print(reason(copy));
+        }
+
+        display.report(
+            region,
+            copy.state().is(ImageStatus.MISSING) ? ImageStatus.WAITING.name() : copy.state().text(),
+            total * copy.progress() / 100,
+            total);
+        if (copy.state().is(ImageStatus.AVAILABLE)
+            && copy.bytesTransferred().isPresent()
+            && reasons.remove(region) != null) {
+          display.remove(region);
+          notes.accept(region + ": " + QuantityFormat.sent(copy.bytesTransferred().get(), total));
+        }
+      }
+    }
+  }
+
+  private String reason(VersionCopy copy) {
+    return copy.region() + ": " + program.appendRemedy(copy.reason().orElse(""), copy.remedy());
+  }
+
+  private CommandFailure failure(String text) {
+    return CommandFailure.failed("%s:%d %s".formatted(name, number, text));
+  }
+}

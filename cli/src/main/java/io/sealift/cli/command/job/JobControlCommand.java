@@ -1,0 +1,67 @@
+package io.sealift.cli.command.job;
+
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobApi.JobControl;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.TargetJson;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code cancel}, {@code pause}, {@code resume} or {@code retry} of a job or of one of its targets.
+ */
+@Command
+public final class JobControlCommand extends ClientCommand {
+  private final ApiRoute<JobControl, JobJson> route;
+
+  @Mixin private JobArgument job = new JobArgument();
+
+  @Option(
+      names = {"--target", "--region"},
+      paramLabel = "REGION",
+      description = "Only the target in this region; all targets by default.")
+  private @Nullable String region;
+
+  public JobControlCommand(ApiRoute<JobControl, JobJson> route) {
+    this.route = route;
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    JobJson before = job.find(client);
+    Optional<RegionId> target =
+        region == null ? Optional.empty() : Optional.of(RegionResolver.id("--region", region));
+    JobJson changed = client.call(route.of(before.jobId()), new JobControl(target));
+    printout.result(changed);
+    if (!changed.jobId().equals(before.jobId())) {
+      printout.line("The rule copies it in a new job: " + changed.jobId());
+    } else if (route.equals(JobApi.RETRY_JOB) && changed.state().is(JobState.CANCELLED)) {
+      printout.line(
+          "The rule copies it in a new job as soon as it can; see: "
+              + program().command("image list"));
+      return;
+    } else if (route.equals(JobApi.CANCEL_JOB) && JobWatcher.hasEnded(before)) {
+      printout.line(
+          "This job had already ended. For running ones, see: " + program().command("job list"));
+    }
+    for (TargetJson each : changed.targets()) {
+      printout.line(each.region() + ": " + DisplayText.constant(each.state()));
+    }
+    if (route.equals(JobApi.PAUSE_JOB)) {
+      printout.line("The data that has arrived is kept until you resume the job.");
+    }
+  }
+}

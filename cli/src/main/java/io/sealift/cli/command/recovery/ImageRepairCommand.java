@@ -1,0 +1,96 @@
+package io.sealift.cli.command.recovery;
+
+import io.sealift.cli.argument.ResourceArgument;
+import io.sealift.cli.command.AbstractJobWatchingCommand;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.ImageId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageApi.RepairAccepted;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code image repair}: replaces the damaged or lost disks of an image by copies of healthy ones.
+ */
+@Command(
+    name = "repair",
+    description = {
+      "Repair a damaged or lost image from a healthy copy, and show the progress.",
+      "The image keeps its id, name, tags, shares and key."
+    })
+public final class ImageRepairCommand extends AbstractJobWatchingCommand {
+  /** The result that the command prints with {@code --json}. */
+  private record Result(ImageId imageId, List<JobJson> jobs, boolean repaired) {}
+
+  @Mixin private ResourceArgument image = new ResourceArgument();
+
+  @Option(
+      names = "--from",
+      paramLabel = "REGION",
+      description = "Region of the healthy copy; by default the hub, or else any region.")
+  private @Nullable String from;
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    ImageJson found = broken(image.image(client));
+    ImageId imageId = found.imageId();
+    if (found.status().is(ImageStatus.AVAILABLE)) {
+      // A healthy image is no error: an automatic repair may have fixed it already.
+      printout.result(new Result(imageId, List.of(), false));
+      printout.line(
+          "%s has no known damage, or is already repaired; image verify checks it"
+              .formatted(imageId));
+      return;
+    }
+    RepairAccepted accepted =
+        client.call(
+            ImageApi.REPAIR_IMAGE.of(imageId), new ImageApi.ImageRepair(Optional.ofNullable(from)));
+    List<JobJson> jobs = new ArrayList<>();
+    ExitCode code = ExitCode.DONE;
+    for (CopyJobId jobId : accepted.jobIds()) {
+      JobJson ended = follow(client, jobId.value());
+      jobs.add(ended);
+      ExitCode own = printEnd(ended, jobId.value());
+      code = own == ExitCode.DONE ? code : own;
+    }
+    printout.result(new Result(imageId, jobs, code == ExitCode.DONE));
+    if (code == ExitCode.DONE) {
+      printout.line("OK: %s is repaired".formatted(imageId));
+    }
+    exitWith(code);
+  }
+
+  /**
+   * Chooses the image to repair. Without {@code --region}, it is the version's only damaged or lost
+   * copy.
+   */
+  private ImageJson broken(ImageFound found) throws CommandFailure {
+    if (image.region().isPresent()) {
+      return found.image();
+    }
+    List<ImageJson> broken =
+        found.copies().stream()
+            .filter(copy -> copy.status().isAnyOf(ImageStatus.DAMAGED, ImageStatus.LOST))
+            .toList();
+    if (broken.size() > 1) {
+      throw CommandFailure.usage(
+          "--region: name one of: "
+              + DisplayText.list(broken.stream().map(ImageJson::region).toList()));
+    }
+    return broken.isEmpty() ? found.image() : broken.get(0);
+  }
+}

@@ -1,0 +1,253 @@
+package io.sealift.cli.command.region;
+
+import io.sealift.cli.argument.ByteCountConverter;
+import io.sealift.cli.argument.DurationArgumentParser;
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.BandwidthCalendar.RateWindow;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.RegionApi.RegionsChange;
+import io.sealift.protocol.api.RegionChange;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.ScrubJson;
+import io.sealift.protocol.api.WeeklyHours;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code region set}: changes the settings of regions. */
+@Command(
+    name = "set",
+    description = {
+      "Change the hub, bandwidth, checks for damage or offline limit of regions.",
+      "Administrators only. Without options, it shows the settings."
+    })
+public final class RegionSetCommand extends ClientCommand {
+  private static final String NONE = "none";
+
+  @Parameters(
+      paramLabel = "REGION",
+      arity = "1",
+      split = ",",
+      description = "The regions to change.")
+  private List<String> regions = List.of();
+
+  @Option(
+      names = "--via",
+      paramLabel = "HUB",
+      description = "Fetch all images from this region; none for the direct way.")
+  private @Nullable String via;
+
+  @Option(
+      names = "--max-rate",
+      paramLabel = "RATE",
+      description =
+          "Bytes per second from other regions, outside the periods of --during: as 20MiB, off, or"
+              + " none for no limit.")
+  private @Nullable String maxRate;
+
+  @Option(
+      names = "--during",
+      paramLabel = "HOURS=RATE",
+      description =
+          "A period, as 'mon-fri 08:00-18:00=2MiB' or sun=off. Can be repeated. Replaces all"
+              + " earlier periods; none removes them.")
+  private List<String> windows = List.of();
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "Time zone of the periods, as Europe/Berlin. At first UTC.")
+  private @Nullable String zone;
+
+  @Option(
+      names = "--scrub-every",
+      paramLabel = "TIME",
+      converter = ScrubIntervalConverter.class,
+      description = "Time between checks for damage, as 12h or 7d; off stops them. At first 30d.")
+  private @Nullable Long everySeconds;
+
+  @Option(
+      names = "--scrub-rate",
+      paramLabel = "RATE",
+      converter = ByteCountConverter.class,
+      description = "Bytes per second that a check reads, as 200M. At first 50M.")
+  private @Nullable Long bytesPerSecond;
+
+  @Option(
+      names = "--max-offline",
+      paramLabel = "TIME",
+      converter = OfflineLimitConverter.class,
+      description =
+          "Refuse reads and disk keys after this time without the head office, as 1h or 7d. At"
+              + " first none.")
+  private @Nullable Long maxOfflineSeconds;
+
+  /** Parses {@code --max-offline} into seconds. {@code none} becomes 0, which means no limit. */
+  static final class OfflineLimitConverter implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      try {
+        return text.equals(NONE) ? 0 : DurationArgumentParser.parse(text, 60, 366).toSeconds();
+      } catch (TypeConversionException e) {
+        throw new TypeConversionException("must be none, or 1m to 366d with a unit s, m, h or d");
+      }
+    }
+  }
+
+  /** Parses {@code --scrub-every} into seconds. {@code off} becomes 0, which disables scrubs. */
+  static final class ScrubIntervalConverter implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      if (text.equals("off")) {
+        return 0L;
+      }
+      try {
+        return DurationArgumentParser.parse(text, 1, 366).toSeconds();
+      } catch (TypeConversionException e) {
+        throw new TypeConversionException("must be off, or 1s to 366d with a unit s, m, h or d");
+      }
+    }
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    RegionChange change = change();
+    boolean onlyShows = ApiJson.texts(change).isEmpty();
+    if (onlyShows) {
+      for (String region : regions) {
+        RegionResolver.requireKnown(client, region);
+      }
+    } else {
+      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(regions, change));
+    }
+    List<RegionJson> changed =
+        client.call(RegionApi.LIST_REGIONS).regions().stream()
+            .filter(each -> regions.contains(each.region().value()))
+            .toList();
+    changed.forEach(region -> print(region, onlyShows));
+    if (via != null && !via.equals(NONE)) {
+      note(
+          "These regions now copy only from %s, so put it into the --to of their rules too."
+              .formatted(via));
+    }
+    if (maxOfflineSeconds != null && maxOfflineSeconds > 0) {
+      warn(
+          "after a restart, such a site refuses reads and disk keys until it reaches a"
+              + " coordinator, so its VMs cannot start");
+    }
+    printout.result(
+        Map.of("regions", changed),
+        maxOfflineSeconds == null
+            ? Map.of()
+            : sites()
+                .warnOfLaggingSites(
+                    region -> regions.contains(region.value()), "keeps its earlier offline limit"));
+  }
+
+  private RegionChange change() throws CommandFailure {
+    boolean unlimited = NONE.equals(maxRate);
+    Optional<Long> rate =
+        maxRate == null || unlimited ? Optional.empty() : Optional.of(rate("--max-rate", maxRate));
+    List<RateWindow> parsed = new ArrayList<>();
+    if (!windows.equals(List.of(NONE))) {
+      for (String window : windows) {
+        parsed.add(window(window));
+      }
+    }
+    return new RegionChange(
+        Optional.ofNullable(via),
+        rate,
+        unlimited ? Optional.of(true) : Optional.empty(),
+        windows.isEmpty() ? Optional.empty() : Optional.of(parsed),
+        Optional.ofNullable(zone),
+        Optional.ofNullable(everySeconds),
+        Optional.ofNullable(bytesPerSecond),
+        Optional.ofNullable(maxOfflineSeconds));
+  }
+
+  private static RateWindow window(String text) throws CommandFailure {
+    String[] parts = text.split("=", 2);
+    if (parts.length < 2) {
+      throw CommandFailure.usage("--during: must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
+    }
+    try {
+      return new RateWindow(WeeklyHours.parse(parts[0]), rate("--during", parts[1].strip()));
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("--during: '%s' %s".formatted(parts[0], e.getMessage()), e);
+    }
+  }
+
+  private static long rate(String option, String text) throws CommandFailure {
+    try {
+      return text.equals("off") ? 0 : new ByteCountConverter().convert(text);
+    } catch (TypeConversionException e) {
+      throw CommandFailure.usage("%s: '%s' %s, or off".formatted(option, text, e.getMessage()), e);
+    }
+  }
+
+  private void print(RegionJson region, boolean all) {
+    RegionId name = region.region();
+    if (all || via != null) {
+      printout.line(
+          name + " fetches " + region.via().map(hub -> "from its hub " + hub).orElse("directly"));
+    }
+    if (all || maxRate != null || zone != null || !windows.isEmpty()) {
+      BandwidthCalendar calendar = region.calendar();
+      printout.line(
+          "bandwidth of region %s now: %s".formatted(name, limit(region.limitBytesPerSecond())));
+      for (RateWindow window : calendar.windows()) {
+        printout.line(
+            "  %s %s: %s"
+                .formatted(
+                    window.hours().text(),
+                    calendar.zone(),
+                    limit(Optional.of(window.bytesPerSecond()))));
+      }
+      if (!calendar.windows().isEmpty()) {
+        printout.line("  at other times: " + limit(calendar.maxBytesPerSecond()));
+      }
+    }
+    if (all || everySeconds != null || bytesPerSecond != null) {
+      printout.line("scrub of region %s: %s".formatted(name, settings(region.scrub())));
+    }
+    if (all || maxOfflineSeconds != null) {
+      printout.line("offline limit of region %s: %s".formatted(name, offlineLimit(region)));
+    }
+  }
+
+  public static String offlineLimit(RegionJson region) {
+    return region.maxOfflineSeconds().map(QuantityFormat::duration).orElse(NONE);
+  }
+
+  /**
+   * Formats a bandwidth limit in bytes per second. Empty means unlimited, and 0 means no copies.
+   */
+  public static String limit(Optional<Long> rate) {
+    return rate.map(bytes -> bytes == 0 ? "no copies" : QuantityFormat.perSecond(bytes))
+        .orElse("no limit");
+  }
+
+  private static String settings(ScrubJson scrub) {
+    return scrub.everySeconds() == 0
+        ? "off"
+        : "every %s, at %s"
+            .formatted(
+                QuantityFormat.duration(scrub.everySeconds()),
+                QuantityFormat.perSecond(scrub.bytesPerSecond()));
+  }
+}

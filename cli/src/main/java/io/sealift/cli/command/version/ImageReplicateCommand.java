@@ -1,0 +1,359 @@
+package io.sealift.cli.command.version;
+
+import io.sealift.cli.argument.DurationArgumentParser;
+import io.sealift.cli.argument.EncryptionKeyChoice;
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.argument.TargetRegionArgument;
+import io.sealift.cli.argument.TrustedPublishersOption;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.NameJson.RuleRegion;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.NameChoice;
+import io.sealift.protocol.api.VersionApi.PlannedCopy;
+import io.sealift.protocol.api.VersionApi.ReplicationPlan;
+import io.sealift.protocol.api.VersionApi.RuleChange;
+import io.sealift.protocol.api.VersionApi.RuleTarget;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.message.TransferMode;
+import io.sealift.security.publisher.PublisherKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code image replicate}: sets, changes, shows or stops the replication rule of a name. */
+@Command(
+    name = "replicate",
+    description = {
+      "Copy each new version of an image to regions, by a replication rule.",
+      "A version becomes the latest when all required regions have it.",
+      "Options that you leave out keep their values."
+    })
+public final class ImageReplicateCommand extends ClientCommand {
+
+  private static final String ALL = "all";
+  private static final long FOREVER = Long.MAX_VALUE;
+
+  @Parameters(paramLabel = "NAME", description = "The name of your image.")
+  private String name = "";
+
+  @Option(
+      names = "--to",
+      split = ",",
+      paramLabel = "REGION[=KEY]",
+      description =
+          "The regions, as south,west=KEY. all includes later regions too, as in all,west=KEY."
+              + " all=KEY takes the key of that name in each present region."
+              + " Without KEY, a region keeps its key, at first the default key.")
+  private @Nullable List<String> targets;
+
+  @Option(
+      names = "--add",
+      split = ",",
+      paramLabel = "REGION[=KEY]",
+      description = "Add these regions, or change their keys. All others stay.")
+  private @Nullable List<String> added;
+
+  @Option(
+      names = "--remove",
+      split = ",",
+      paramLabel = "REGION",
+      description = "Take these regions out, also out of all. They get no new copies.")
+  private @Nullable List<String> removed;
+
+  @Option(
+      names = "--optional",
+      split = ",",
+      paramLabel = "REGION",
+      description = "Regions that the latest version does not wait for.")
+  private @Nullable List<String> optional;
+
+  @Option(names = "--no-optional", description = "Wait for all regions again.")
+  private boolean noOptional;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N|all[,REGION=N...]",
+      description =
+          "Keep the newest N released versions, and delete older ones; at first all. Regions with"
+              + " another number follow, as in 12,shop-1=2.")
+  private @Nullable String keep;
+
+  @Option(
+      names = "--max-wait",
+      paramLabel = "TIME|forever",
+      converter = MaxWaitConverter.class,
+      description =
+          "Releases wait this long after the last contact with a region, and then leave it out; at"
+              + " first 24h.")
+  private @Nullable Long maxWaitSeconds;
+
+  @Option(
+      names = "--grace",
+      paramLabel = "TIME",
+      converter = GracePeriodConverter.class,
+      description = "Time until an old version is deleted, as 0s, 12h or 7d; at first 24h.")
+  private @Nullable Long graceSeconds;
+
+  @Option(
+      names = "--manual",
+      negatable = true,
+      description = "A complete version waits for 'image release', so that you can test it.")
+  private @Nullable Boolean manual;
+
+  @Option(
+      names = "--transfer",
+      paramLabel = "MODE",
+      description =
+          "How copies and imports send blocks. auto, as at first: the cluster's settings decide,"
+              + " and by default sites get patches; compact: imports also send patches on fast"
+              + " links; plain or full: see 'image copy'.")
+  private @Nullable TransferMode transfer;
+
+  @Option(
+      names = "--trust",
+      paramLabel = "FILE",
+      description =
+          "Copy and release only versions that one of the public SSH keys in this file has signed."
+              + " The rule keeps the keys, not the file. none, as at first, needs no signature.")
+  private @Nullable String trust;
+
+  @Option(
+      names = "--dry-run",
+      description = "Show what would be copied, released and deleted, and change nothing.")
+  private boolean dryRun;
+
+  @Option(names = "--stop", description = "Remove the rule. All images stay.")
+  private boolean stop;
+
+  /** Parses a duration such as {@code 12h} into seconds. */
+  static final class GracePeriodConverter implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      return text.equals("0") ? 0 : DurationArgumentParser.parse(text, 0, 366).toSeconds();
+    }
+  }
+
+  /** Parses {@code --max-wait} into seconds. {@code forever} becomes {@link Long#MAX_VALUE}. */
+  static final class MaxWaitConverter implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      return text.equals("forever") ? FOREVER : new GracePeriodConverter().convert(text);
+    }
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    boolean changes =
+        noOptional
+            || Stream.of(
+                    targets,
+                    added,
+                    removed,
+                    optional,
+                    keep,
+                    maxWaitSeconds,
+                    graceSeconds,
+                    manual,
+                    transfer,
+                    trust)
+                .anyMatch(Objects::nonNull);
+    if (stop && (dryRun || changes)) {
+      throw CommandFailure.usage("--stop: takes no other option");
+    }
+    if (stop) {
+      NameJson named =
+          client.call(
+              VersionApi.STOP_REPLICATION, new NameChoice(ImageNameLookup.reference(client, name)));
+      sites().await();
+      printout.result(named);
+      printout.line(
+          "%s has no rule now; %s".formatted(named.name(), ImageVersionTable.latest(named)));
+      return;
+    }
+    // Without an option, the command only shows the rule.
+    RuleChange change = change(client, dryRun || !changes);
+    List<RegionId> before =
+        targets == null && removed == null
+            ? List.of()
+            : ImageNameLookup.find(client, name, 1)
+                .map(ImageReplicateCommand::ruleRegions)
+                .orElse(List.of());
+    ReplicationPlan plan = client.call(VersionApi.REPLICATE_NAME, change);
+    if (changes && !dryRun) {
+      sites().await();
+    }
+    printout.result(plan);
+    print(plan);
+    List<RegionId> after = ruleRegions(plan.after());
+    before.stream()
+        .filter(region -> !after.contains(region))
+        .forEach(
+            region ->
+                note(
+                    region
+                        + (dryRun
+                            ? " would leave the rule"
+                            : " is no longer in the rule, and gets no new copies")));
+    if (removed != null && !after.containsAll(before)) {
+      note("images there stay; --keep still deletes old versions, but never a region's newest");
+    }
+    if (targets != null
+        && targets.stream()
+            .anyMatch(
+                text ->
+                    text.startsWith(ALL + "=")
+                        && !text.endsWith("=" + EncryptionKeyChoice.DEFAULT))) {
+      note("a region that is added later gets its default key, until you repeat this command");
+    }
+    if (dryRun) {
+      printout.line("Dry run: nothing was changed.");
+    } else if (!plan.copies().isEmpty()) {
+      suggest("follow it", "image list", plan.after().name());
+    }
+  }
+
+  private static List<RegionId> ruleRegions(NameJson named) {
+    return named.rule().stream()
+        .flatMap(rule -> rule.regions().stream())
+        .map(RuleRegion::region)
+        .toList();
+  }
+
+  private RuleChange change(ApiClient client, boolean changesNothing)
+      throws IOException, InterruptedException, CommandFailure {
+    if (added != null && TargetRegionArgument.allIn(added).isPresent()) {
+      throw CommandFailure.usage("--add: takes single regions; for all, use --to all");
+    }
+    if (optional != null && noOptional) {
+      throw CommandFailure.usage("--optional and --no-optional: use only one of them");
+    }
+    if (keep != null && !keep.matches("(all|[0-9]{1,9})(,[^=,]+=[0-9]{1,9})*+")) {
+      throw CommandFailure.usage("--keep: must be a number from 1, or all, as 3 or 12,shop-1=2");
+    }
+    Optional<String> count = Optional.ofNullable(keep).map(text -> text.split(",", -1)[0]);
+    Optional<Long> wait = Optional.ofNullable(maxWaitSeconds);
+    return new RuleChange(
+        ImageNameLookup.reference(client, name),
+        targets == null
+            ? Optional.empty()
+            : Optional.of(TargetRegionArgument.allIn(targets).isPresent()),
+        targets == null ? Optional.empty() : Optional.of(targets(client, targets)),
+        noOptional ? Optional.of(List.of()) : Optional.ofNullable(optional),
+        count.filter(text -> !text.equals(ALL)).map(Integer::valueOf),
+        count.map(ALL::equals),
+        keep == null ? Optional.empty() : Optional.of(keepIn(keep)),
+        wait.filter(seconds -> seconds != FOREVER),
+        wait.map(seconds -> seconds == FOREVER),
+        Optional.ofNullable(graceSeconds),
+        Optional.ofNullable(manual),
+        Optional.ofNullable(transfer).map(TransferMode::word),
+        Optional.of(changesNothing),
+        trust == null ? Optional.empty() : Optional.of(keys(trust)),
+        added == null ? Optional.empty() : Optional.of(targets(client, added)),
+        Optional.ofNullable(removed));
+  }
+
+  private static List<String> keys(String file) throws IOException, CommandFailure {
+    return file.equals(TrustedPublishersOption.NONE)
+        ? List.of()
+        : TrustedKeysFile.read(Path.of(file)).keys().stream().map(PublisherKey::line).toList();
+  }
+
+  private static Map<String, Integer> keepIn(String typed) throws CommandFailure {
+    Map<String, Integer> numbers = new LinkedHashMap<>();
+    String[] words = typed.split("[,=]", -1);
+    for (int i = 1; i < words.length; i += 2) {
+      if (numbers.put(words[i], Integer.valueOf(words[i + 1])) != null) {
+        throw CommandFailure.usage("--keep: names %s twice".formatted(words[i]));
+      }
+    }
+    return numbers;
+  }
+
+  private static List<RuleTarget> targets(ApiClient client, List<String> typed)
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<String> all = TargetRegionArgument.allIn(typed);
+    List<String> single =
+        all.isEmpty()
+            ? typed
+            : TargetRegionArgument.expand(
+                typed, all.get(), all.get().equals(ALL) ? List.of() : RegionResolver.all(client));
+    List<RuleTarget> named = new ArrayList<>();
+    for (String text : single) {
+      TargetRegionArgument to = TargetRegionArgument.parse(text);
+      Optional<String> key =
+          text.contains("=")
+              ? Optional.of(EncryptionKeyChoice.id(client, to.region(), to.key()))
+              : Optional.empty();
+      named.add(new RuleTarget(to.region(), key));
+    }
+    return named;
+  }
+
+  private void print(ReplicationPlan plan) {
+    String name = plan.after().name();
+    ImageVersionTable.rule(plan.after()).ifPresent(printout::line);
+    String will = dryRun ? "would" : "will";
+    print(plan.copies(), will + " copy " + name, "to", "");
+    for (int number : plan.releases()) {
+      printout.line("%s %s:%s".formatted(dryRun ? "would release" : "released", name, number));
+    }
+    Set<Integer> deleted = new LinkedHashSet<>(plan.deletions());
+    for (VersionJson version : plan.after().versions()) {
+      if (deleted.remove(version.version())) {
+        printout.line("%s delete %s:%s%s".formatted(will, name, version.version(), delay(version)));
+      }
+    }
+    deleted.forEach(number -> printout.line("deleted %s:%s".formatted(name, number)));
+    print(plan.regionDeletions(), will + " delete " + name, "in", " after the grace period");
+  }
+
+  private void print(List<PlannedCopy> copies, String start, String preposition, String end) {
+    Map<Integer, List<RegionId>> regions = new LinkedHashMap<>();
+    for (PlannedCopy copy : copies) {
+      regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
+    }
+    regions.forEach(
+        (version, where) ->
+            printout.line(
+                "%s:%s %s %s"
+                    .formatted(start, version, preposition, DisplayText.list(where) + end)));
+  }
+
+  /**
+   * Formats the time until retention deletes a version, and each region's reason for keeping its
+   * image, if any.
+   */
+  private String delay(VersionJson version) {
+    StringBuilder text = new StringBuilder();
+    ImageVersionTable.timeUntilDeletion(version, Instant.now())
+        .ifPresent(time -> text.append(" " + time));
+    for (VersionCopy copy : version.regions()) {
+      copy.reason()
+          .map(reason -> program().appendRemedy(reason, copy.remedy()))
+          .ifPresent(reason -> text.append("; %s: %s".formatted(copy.region(), reason)));
+    }
+    return text.toString();
+  }
+}

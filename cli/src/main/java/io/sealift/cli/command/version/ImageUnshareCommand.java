@@ -1,0 +1,48 @@
+package io.sealift.cli.command.version;
+
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ShareChange;
+import io.sealift.protocol.api.VersionApi.ShareDrop;
+import io.sealift.protocol.api.VersionApi.SharesChanged;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code image unshare}: the owner withdraws a share, or its receiver drops it. */
+@Command(
+    name = "unshare",
+    description = {
+      "Stop sharing an image, or drop one that is shared with you.",
+      "Running exports and copies of these accounts end. Finished ones stay.",
+      "To drop a share, give OWNER/NAME and no account."
+    })
+public final class ImageUnshareCommand extends ClientCommand {
+  @Mixin private ShareArguments share = new ShareArguments();
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    if (share.accounts().isEmpty()) {
+      String image = share.reference(client);
+      printout.result(client.call(VersionApi.DROP_SHARE, new ShareDrop(image)), sitesBehind());
+      printout.line(image + " is no longer shared with you");
+    } else {
+      ShareChange change =
+          new ShareChange(share.reference(client), Optional.empty(), Optional.of(share.accounts()));
+      SharesChanged answer = client.call(VersionApi.CHANGE_SHARES, change);
+      printout.result(answer, sitesBehind());
+      printout.line(
+          "%s is not shared with %s"
+              .formatted(answer.image(), String.join(", ", share.accounts())));
+    }
+  }
+
+  private Map<String, Object> sitesBehind() throws InterruptedException {
+    return sites()
+        .warnOfLaggingSites(region -> true, "still honours the share if it has the image");
+  }
+}

@@ -1,0 +1,136 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.cli.terminal.CommandHintFormatter;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.SidecarFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tracks the files and holds that one {@code disk create} has created. {@link #close} removes them
+ * unless all disks were completed. It never replaces a file. Confined to one thread.
+ */
+final class DiskCreationTransaction implements AutoCloseable {
+  private final DiskHoldClient holds;
+  private final CommandHintFormatter program;
+  private final UserMessages notes;
+  private final List<Path> temporary = new ArrayList<>();
+  private final List<VmDiskFile> held = new ArrayList<>();
+
+  DiskCreationTransaction(DiskHoldClient holds, UserMessages notes, CommandHintFormatter program) {
+    this.program = program;
+    this.holds = holds;
+    this.notes = notes;
+  }
+
+  /** Returns the temporary file into which a disk is written before it gets its final name. */
+  static Path unfinished(Path disk) {
+    return SidecarFile.of(disk, ".creating");
+  }
+
+  /**
+   * Reserves a disk's path by creating its temporary file. Fails if the disk, its key file or the
+   * temporary file exists.
+   */
+  void reserve(Path disk) throws IOException, CommandFailure {
+    if (!Files.isDirectory(Directories.of(disk))) {
+      throw CommandFailure.notFound("--output: no such directory: " + Directories.of(disk));
+    }
+    for (Path file : List.of(disk, VmDiskFile.keyFileOf(disk))) {
+      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw taken(file, disk);
+      }
+    }
+    try {
+      temporary.add(
+          Files.createFile(
+              unfinished(disk), PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE)));
+    } catch (FileAlreadyExistsException e) {
+      throw CommandFailure.refused(
+          "--output: %s exists; delete it if no other 'disk create' is running"
+              .formatted(e.getFile()),
+          e);
+    }
+  }
+
+  private static CommandFailure taken(Path file, Path disk) {
+    return CommandFailure.refused("--output: %s exists; choose another name".formatted(file))
+        .with(
+            Remedy.of(
+                "or delete the old disk and its key file; if it was linked, first run",
+                "disk detach",
+                disk,
+                "--force"));
+  }
+
+  /**
+   * Publishes the written disks under their final names. Key files are written first, so a crash
+   * leaves no disk or hold without a key file.
+   */
+  void publish(List<VmDiskFile> disks, boolean needHolds)
+      throws IOException, InterruptedException, CommandFailure {
+    for (VmDiskFile disk : disks) {
+      try (FileChannel data = FileChannel.open(unfinished(disk.path()), StandardOpenOption.WRITE)) {
+        data.force(true);
+      }
+      Path keyFile = VmDiskFile.keyFileOf(disk.path());
+      if (!disk.createKeyFile()) {
+        throw taken(keyFile, disk.path());
+      }
+      temporary.add(keyFile);
+      if (needHolds) {
+        // Record the hold for cleanup first, because a failed request may still have added it.
+        held.add(disk);
+        holds.add(disk);
+      }
+    }
+    for (VmDiskFile disk : disks) {
+      try {
+        temporary.add(Files.createLink(disk.path(), unfinished(disk.path())));
+      } catch (FileAlreadyExistsException e) {
+        throw taken(disk.path(), disk.path());
+      }
+      Directories.sync(Directories.of(disk.path()));
+    }
+    held.clear();
+    temporary.retainAll(disks.stream().map(disk -> unfinished(disk.path())).toList());
+  }
+
+  @Override
+  public void close() throws IOException {
+    boolean wasInterrupted = Thread.interrupted();
+    for (Path file : temporary) {
+      Files.deleteIfExists(file);
+    }
+    try {
+      for (VmDiskFile disk : held) {
+        // Repeat the idempotent add request before removing the hold. The engine handles requests
+        // in order, so a delayed first request cannot recreate the hold afterwards.
+        holds.remove(disk.content().imageId().value(), holds.add(disk).holdId());
+      }
+    } catch (IOException | InterruptedException e) {
+      wasInterrupted |= e instanceof InterruptedException;
+      if (!(e instanceof RestFailure refusal && refusal.isAboutContent())) {
+        notes.warn(
+            "a hold may remain; see: "
+                + program.command("image show", held.get(0).content().imageId()));
+      }
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.HostName;
+import io.sealift.client.RestFailure;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageHoldApi;
+import io.sealift.protocol.api.ImageHoldApi.HoldAdded;
+import io.sealift.protocol.api.ImageHoldApi.NewHold;
+import io.sealift.protocol.api.ImageJson.ImageHold;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds and removes the holds of this machine's disks. A copy of a disk needs its own hold. */
+record DiskHoldClient(ApiClient client) {
+  /** Adds the disk's hold on its image. Idempotent. */
+  HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
+    return client.call(
+        ImageHoldApi.ADD_HOLD.of(disk.content().imageId()),
+        new NewHold(disk.content().diskId().toString(), host(), disk.place().toString()));
+  }
+
+  /**
+   * Returns the image's holds that have this disk's id, or its host and path. They may belong to a
+   * copy of the file, or to an earlier file at that path. Empty if the image is not found.
+   */
+  Optional<List<ImageHold>> of(VmDiskFile disk) throws IOException, InterruptedException {
+    String place = placeOf(disk);
+    try {
+      return Optional.of(
+          client
+              .call(ImageApi.GET_IMAGE.of(disk.content().imageId()))
+              .holds()
+              .orElse(List.of())
+              .stream()
+              .filter(hold -> hasId(disk, hold) || placeOf(hold).equals(place))
+              .toList());
+    } catch (RestFailure e) {
+      if (e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  static boolean isOf(VmDiskFile disk, ImageHold hold) throws IOException {
+    return hasId(disk, hold) && placeOf(hold).equals(placeOf(disk));
+  }
+
+  private static boolean hasId(VmDiskFile disk, ImageHold hold) {
+    return hold.diskId().equals(disk.content().diskId().toString());
+  }
+
+  static String placeOf(ImageHold hold) {
+    return hold.host() + ":" + hold.path();
+  }
+
+  private static String placeOf(VmDiskFile disk) throws IOException {
+    return host() + ":" + disk.place();
+  }
+
+  void remove(String imageId, String holdId) throws IOException, InterruptedException {
+    client.call(ImageHoldApi.REMOVE_HOLD.of(imageId, holdId));
+  }
+
+  private static String host() throws IOException {
+    return HostName.read().orElse("localhost");
+  }
+}

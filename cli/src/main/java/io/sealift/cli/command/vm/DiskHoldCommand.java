@@ -1,0 +1,86 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.cli.argument.PathConverter;
+import io.sealift.cli.argument.ReadableImageLookup;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.client.ApiClient;
+import io.sealift.client.format.VmDiskWriter;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageJson.ImageHold;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code disk hold}: adds the hold of an existing linked disk. */
+@Command(
+    name = "hold",
+    description =
+        "Hold a linked disk's image again: after you moved or copied the disk, or after a restore"
+            + " or rebuild.")
+public final class DiskHoldCommand extends ClientCommand {
+  @Parameters(paramLabel = "FILE", description = "The disk. FILE.key must be next to it.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--linked",
+      paramLabel = "SOCKET",
+      description =
+          "First link the disk to this socket, and to the present copy of its version. Stop the VM"
+              + " before.",
+      converter = PathConverter.Unrestricted.class)
+  private @Nullable Path socket;
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    VmDiskFile disk = VmDiskFile.read(file);
+    if (!disk.isLinked()) {
+      throw CommandFailure.refused(file + " has no backing file, and needs no hold");
+    }
+    if (socket != null) {
+      disk = relink(client, disk, socket);
+    }
+    printout.result(new DiskHoldClient(client).add(disk));
+    printout.line("%s holds image %s".formatted(file, disk.content().imageId()));
+  }
+
+  /**
+   * Links the disk to the socket and the current copy of its version, and moves its hold. Safe to
+   * repeat after an interruption.
+   */
+  private VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
+      throws IOException, InterruptedException, CommandFailure {
+    ImageJson image =
+        ReadableImageLookup.image(
+                client, disk.content().image(), Optional.of(disk.content().region()))
+            .image();
+    int number =
+        image.disks().stream()
+            .map(each -> Optional.of(each.digest()))
+            .toList()
+            .indexOf(disk.content().digest());
+    if (number < 0) {
+      throw CommandFailure.refused(
+          "%s now has other bytes than those that %s was created from; nothing was changed"
+              .formatted(disk.content().image(), disk.path()));
+    }
+    new VmDiskWriter(disk.path(), disk.passphrase(hostSites(client)))
+        .relink(BackingFile.at(socket, image, number).export());
+    VmDiskFile moved = disk.moveTo(image);
+    if (!moved.content().imageId().equals(disk.content().imageId())) {
+      DiskHoldClient holds = new DiskHoldClient(client);
+      holds.add(moved);
+      for (ImageHold hold : holds.of(disk).orElse(List.of())) {
+        if (DiskHoldClient.isOf(disk, hold)) {
+          holds.remove(disk.content().imageId().value(), hold.holdId());
+        }
+      }
+    }
+    return moved;
+  }
+}

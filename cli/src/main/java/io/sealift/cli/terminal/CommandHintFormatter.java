@@ -1,0 +1,148 @@
+package io.sealift.cli.terminal;
+
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.protocol.api.Remedy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Formats the commands that messages suggest. Each repeats the program name, cluster and account of
+ * the current command, so that the user can paste it.
+ *
+ * @param cluster the option that chose the cluster, and its value; or empty. Without it, a pasted
+ *     hint would act on another cluster.
+ * @param isSite whether the option names the directory of an installed site
+ * @param trial the directory of the local {@code sealift up} cluster in use, if any. Suggested
+ *     {@code up} and {@code restore} commands need it as {@code --dir}.
+ * @param account the account that an administrator acts for
+ */
+public record CommandHintFormatter(
+    String calledAs,
+    List<String> cluster,
+    boolean isSite,
+    Optional<Path> trial,
+    Optional<String> account) {
+  /**
+   * Commands that work on a cluster's files, and so have {@code --dir} but no {@code --context}.
+   */
+  private static final String FILE_COMMANDS = "up|restore";
+
+  /**
+   * The only command to which a hint passes the {@code --dir} of an installed site. Other commands
+   * find that cluster through a saved login.
+   */
+  private static final String SITE_COMMANDS = "restore";
+
+  private static final String WITHOUT_CLUSTER = "context|init|join|login|server";
+
+  /**
+   * Implemented by a picocli mixin if its {@code --dir} option may be the directory of an installed
+   * site, and not only that of a local {@code sealift up} cluster.
+   */
+  public interface SiteOption {
+    /**
+     * Whether {@code --dir} names an installed site. False until the command has inspected the
+     * directory.
+     */
+    boolean isSite();
+  }
+
+  /**
+   * Implemented by a picocli mixin that selects the cluster, to tell whether it is a local trial
+   * cluster from {@code sealift up}.
+   */
+  public interface TrialOption {
+    /**
+     * Returns the directory of the local {@code sealift up} cluster that the command uses. Empty
+     * for other clusters, or before the lookup.
+     */
+    Optional<Path> trial();
+  }
+
+  /** Captures the program's name and the cluster options of a parsed command. */
+  public static CommandHintFormatter of(CommandSpec command) {
+    List<String> cluster = new ArrayList<>();
+    for (String option : clusterOptions(command)) {
+      command
+          .findOption(option)
+          .originalStringValues()
+          .forEach(value -> cluster.addAll(List.of(option, value)));
+    }
+    return new CommandHintFormatter(
+        command.root().name(),
+        List.copyOf(cluster),
+        mixin(command, SiteOption.class).filter(SiteOption::isSite).isPresent(),
+        mixin(command, TrialOption.class).flatMap(TrialOption::trial),
+        takesAccount(command)
+            ? Optional.ofNullable(command.findOption(Remedy.ACCOUNT))
+                .map(OptionSpec::<String>getValue)
+            : Optional.empty());
+  }
+
+  /** Whether the command's {@code --account} means acting for another account. */
+  public static boolean takesAccount(CommandSpec command) {
+    return command.parent() != null
+        && Remedy.takesAccount(command.parent().name() + " " + command.name());
+  }
+
+  private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {
+    return command.mixins().values().stream()
+        .map(CommandSpec::userObject)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst();
+  }
+
+  private static List<String> clusterOptions(CommandSpec command) {
+    List<String> options =
+        command.name().matches(FILE_COMMANDS) ? List.of("--dir") : List.of("--dir", "--context");
+    // A command that lacks one of these options uses the other for a different purpose (such as
+    // 'login --context'), so hints must not repeat it.
+    return command.optionsMap().keySet().containsAll(options) ? options : List.of();
+  }
+
+  /**
+   * Formats a command line that the user can paste. {@code command} is a subcommand such as {@code
+   * "job watch"}.
+   */
+  public String command(String command, Object... arguments) {
+    return line(Remedy.of("", command, arguments));
+  }
+
+  /** Formats a suggested command as {@code purpose: command line}. */
+  public String hint(Remedy remedy) {
+    return remedy.purpose() + ": " + line(remedy);
+  }
+
+  /** Appends the suggested command, if there is one, to a message. */
+  public String appendRemedy(String text, Optional<Remedy> remedy) {
+    return remedy.map(command -> text + "; " + hint(command)).orElse(text);
+  }
+
+  private String line(Remedy remedy) {
+    List<String> words = new ArrayList<>(List.of(remedy.command().split(" ", -1)));
+    if (takesCluster(words.get(0))) {
+      words.addAll(cluster);
+    } else if (words.get(0).matches(FILE_COMMANDS)) {
+      trial.ifPresent(directory -> words.addAll(List.of("--dir", directory.toString())));
+    }
+    words.addAll(account.map(remedy::forAccount).orElse(remedy).arguments());
+    return calledAs
+        + " "
+        + words.stream().map(ShellQuoting::quoted).collect(Collectors.joining(" "));
+  }
+
+  private boolean takesCluster(String command) {
+    if (isSite) {
+      return command.matches(SITE_COMMANDS);
+    }
+    return command.matches(FILE_COMMANDS)
+        ? cluster.indexOf("--dir") == 0
+        : !command.matches(WITHOUT_CLUSTER);
+  }
+}

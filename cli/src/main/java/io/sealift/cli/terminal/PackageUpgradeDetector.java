@@ -1,0 +1,34 @@
+package io.sealift.cli.terminal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Detects whether Sealift's Debian package was upgraded since this process started. Each installed
+ * build has a separate directory, and the symbolic link {@code current} points to the active build.
+ */
+public final class PackageUpgradeDetector {
+  /**
+   * The prefix of the systemd status of a service that still runs the old program after a package
+   * upgrade. Do not change it: {@code doctor} of later releases searches for it.
+   */
+  public static final String NEEDS_RESTART = "needs a restart";
+
+  private static final Path CURRENT = Path.of("/usr/lib/sealift/installed/current");
+
+  private PackageUpgradeDetector() {}
+
+  /**
+   * Whether an upgrade has replaced the running program. Always false outside the Debian package.
+   */
+  public static boolean hasReplacedThisProgram() {
+    Path runtime = Path.of(System.getProperty("java.home"));
+    try {
+      return runtime.startsWith(CURRENT.resolveSibling("").toRealPath())
+          && !Files.isSameFile(runtime, CURRENT.resolve("runtime"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

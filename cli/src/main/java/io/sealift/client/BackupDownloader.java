@@ -1,0 +1,110 @@
+package io.sealift.client;
+
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.ReadableTime;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupFileJson;
+import io.sealift.protocol.api.Remedy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Lists, downloads and decrypts the backups that a coordinator stores. Decryption with the recovery
+ * key is local, so the key never leaves this process.
+ *
+ * @param files the stored backups; those of each machine are sorted newest first
+ */
+public record BackupDownloader(
+    ApiClient client, RecoveryKey key, RecoveryKeys keys, List<BackupFileJson> files) {
+  /**
+   * Lists the coordinator's backups. Does not require the current recovery key, because a site's
+   * last backup may be encrypted to an earlier key.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the cluster has no recovery key
+   */
+  public static BackupDownloader of(ApiClient client, RecoveryKey key)
+      throws IOException, InterruptedException, CommandFailure {
+    BackupApi.BackupFilesJson listed = client.call(BackupApi.LIST_BACKUP_FILES);
+    RecoveryKeys keys =
+        listed
+            .recoveryKeys()
+            .orElseThrow(
+                () ->
+                    CommandFailure.refused("the cluster has no recovery key, and so no backups")
+                        .with(Remedy.of("to create one", "backup new-key")));
+    return new BackupDownloader(client, key, keys, listed.files());
+  }
+
+  /**
+   * Refuses a key that is not the cluster's current one.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the key is foreign or was replaced
+   */
+  public BackupDownloader requireCurrentKey() throws CommandFailure {
+    if (!keys.current().equals(key.publicHalf())) {
+      throw CommandFailure.refused(
+          "--recovery-key: %s; the cluster's key has the fingerprint %s"
+              .formatted(
+                  keys.all().contains(key.publicHalf())
+                      ? "this key was replaced"
+                      : "is not this cluster's key",
+                  keys.current().fingerprint()));
+    }
+    return this;
+  }
+
+  /** Returns the backups of a region, or of the head office. */
+  public Stream<BackupFileJson> ofMachine(Optional<RegionId> region) {
+    return files.stream().filter(file -> file.region().equals(region));
+  }
+
+  /**
+   * Fetches a backup, checks who made it, and writes its plain content.
+   *
+   * @throws IOException also if it is damaged or forged
+   */
+  public SealedBackup.Label open(BackupFileJson file, OutputStream content)
+      throws IOException, InterruptedException {
+    String name = "the backup of " + ReadableTime.withSeconds(file.storedAt());
+    // Download to a temporary file, because a backup may not fit into memory. It stays encrypted
+    // there.
+    Path copy = Files.createTempFile("sealift", ".backup");
+    try {
+      while (Files.size(copy) < file.bytes()) {
+        var query = new BackupApi.PieceQuery(Optional.of(Files.size(copy)));
+        byte[] piece =
+            Base64.getDecoder()
+                .decode(client.call(BackupApi.GET_BACKUP_FILE.of(file.backupId()), query).data());
+        if (piece.length == 0) {
+          break;
+        }
+        Files.write(copy, piece, StandardOpenOption.APPEND);
+      }
+      SealedBackup backup = SealedBackup.read(name, copy);
+      // Check the backup's region, or a join command could hand one machine's secrets to another
+      // site.
+      if (!backup.label().region().equals(file.region())) {
+        throw new IOException(name + ": belongs to another machine");
+      }
+      String maker = file.region().isPresent() ? file.signer() : key.publicHalf().headOffice();
+      try (InputStream plain = backup.open(keys.keyFor(backup, key), maker)) {
+        plain.transferTo(content);
+      }
+      return backup.label();
+    } finally {
+      Files.delete(copy);
+    }
+  }
+}

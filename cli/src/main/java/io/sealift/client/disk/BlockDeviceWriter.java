@@ -1,0 +1,149 @@
+package io.sealift.client.disk;
+
+import com.sun.jna.LastErrorException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * A block device that an export overwrites in place. While it is open, it cannot be mounted, and no
+ * VM can start with it. Only for 64-bit Linux. Thread-safe.
+ */
+public final class BlockDeviceWriter implements AutoCloseable {
+  // From asm-generic/fcntl.h, asm-generic/errno-base.h and linux/falloc.h.
+  private static final int READ_WRITE_EXCLUSIVE = 02 | 0200;
+  private static final int EBUSY = 16;
+  private static final int PUNCH_HOLE_KEEP_SIZE = 3;
+
+  private static final int ZERO_BYTES = 1 << 20;
+
+  private final Path path;
+  private final int descriptor;
+  private final FileChannel channel;
+  private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_BYTES);
+
+  private BlockDeviceWriter(Path path, int descriptor, FileChannel channel) {
+    this.path = path;
+    this.descriptor = descriptor;
+    this.channel = channel;
+  }
+
+  /**
+   * Opens a device exclusively. Changes nothing.
+   *
+   * @throws LocalFileException.InUse if a VM, a file system or another program holds it
+   */
+  public static BlockDeviceWriter open(Path path) throws IOException {
+    QemuImageLock.requireUnused(path);
+    if (BlockDevice.isReadOnly(path)) {
+      throw new LocalFileException("%s is read-only; choose another output".formatted(path));
+    }
+    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    try {
+      return new BlockDeviceWriter(path, claim(path), channel);
+    } catch (LastErrorException | LinkageError e) {
+      channel.close();
+      throw e instanceof LastErrorException error && error.getErrorCode() == EBUSY
+          ? new LocalFileException.InUse(
+              "%s is mounted or in use; release it, or choose another output".formatted(path))
+          : new LocalFileException(
+              "cannot open %s exclusively: %s".formatted(path, e.getMessage()));
+    }
+  }
+
+  private static int claim(Path path) {
+    int descriptor = Libc.open(path.toString(), READ_WRITE_EXCLUSIVE | Libc.CLOSE_ON_EXEC);
+    try {
+      QemuImageLock.hold(descriptor);
+      return descriptor;
+    } catch (LastErrorException e) {
+      Libc.close(descriptor);
+      throw e;
+    }
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  public long sizeBytes() throws IOException {
+    return channel.size();
+  }
+
+  /**
+   * Writes a block only if the device's content differs, so that unchanged blocks stay shared with
+   * the volume's snapshots.
+   *
+   * @throws LocalFileException if the device refuses the write; a failed read is ignored
+   */
+  public void update(ByteBuffer block, long position) throws LocalFileException {
+    ByteBuffer present = ByteBuffer.allocate(block.remaining());
+    try {
+      channel.read(present, position);
+    } catch (IOException e) {
+      // The block is written anyway, because writing often repairs a sector that cannot be read.
+      present.clear();
+    }
+    if (!present.flip().equals(block)) {
+      write(block, position);
+    }
+  }
+
+  /**
+   * Fills the bytes from {@code start} to before {@code end} with zeros. A thin volume may free
+   * them.
+   *
+   * @throws LocalFileException if the device can neither punch a hole nor write the zeros
+   */
+  public void erase(long start, long end) throws LocalFileException {
+    try {
+      // Punching a hole is safe: it fails unless the device guarantees that the range reads as
+      // zeros.
+      Libc.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
+    } catch (LastErrorException e) {
+      for (long at = start; at < end; at += ZERO_BYTES) {
+        write(zeros.slice(0, (int) Math.min(ZERO_BYTES, end - at)), at);
+      }
+    }
+  }
+
+  private void write(ByteBuffer bytes, long position) throws LocalFileException {
+    try {
+      long end = position + bytes.remaining();
+      while (bytes.hasRemaining()) {
+        channel.write(bytes, end - bytes.remaining());
+      }
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+  }
+
+  /**
+   * Flushes all writes to the device.
+   *
+   * @throws LocalFileException if the device cannot make them durable
+   */
+  public void sync() throws LocalFileException {
+    try {
+      channel.force(true);
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+  }
+
+  private LocalFileException cannotWrite(IOException problem) {
+    return new LocalFileException(
+        "cannot write %s: %s".formatted(path, problem.getMessage()), problem);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      channel.close();
+    } finally {
+      Libc.close(descriptor);
+    }
+  }
+}

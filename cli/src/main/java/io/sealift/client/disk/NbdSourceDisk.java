@@ -1,0 +1,233 @@
+package io.sealift.client.disk;
+
+import io.sealift.client.format.ImageInspector;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.nbd.NbdAddress;
+import io.sealift.client.nbd.NbdClient;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The export of an NBD server, such as a backup job of libvirt. It has one connection and never
+ * opens another one, because the same address may serve a later state of the disk by then.
+ * Thread-safe.
+ */
+public final class NbdSourceDisk implements LocalDisk {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * The delay before checking, after the last read, that the NBD export still exists. When libvirt
+   * aborts a backup job, its export briefly serves the live disk before it closes.
+   */
+  private static final Duration ABORT_DELAY = Duration.ofSeconds(1);
+
+  private static final int READ_BYTES = 1 << 20;
+
+  /** The alignment of reads, because some servers accept only whole sectors. */
+  private static final int SECTOR_BYTES = 4 << 10;
+
+  private static final int MIN_UNIT_BYTES = 64 << 10;
+  private static final int MAX_UNITS = 1 << 22;
+
+  private final NbdAddress address;
+  private final SocketChannel channel;
+
+  /**
+   * Runs all socket I/O, because interrupting a caller's thread during I/O would close the channel.
+   */
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(work -> new Thread(work, "nbd-client"));
+
+  private final NbdClient client;
+  private final long unitBytes;
+  private final BitSet dataUnits = new BitSet();
+  private final byte[] buffer = new byte[READ_BYTES];
+  private final Lock bufferLock = new ReentrantLock();
+
+  /** After the first failure, all calls fail with it. */
+  private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+
+  /**
+   * Connects, and reads where the holes are.
+   *
+   * @throws ImageRefusedException if the export is writable or too large
+   */
+  public NbdSourceDisk(NbdAddress address)
+      throws IOException, InterruptedException, ImageRefusedException {
+    this.address = address;
+    this.channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+    try {
+      client = call(this::connect, HANDSHAKE_TIMEOUT);
+      if (!client.isReadOnly()) {
+        throw new ImageRefusedException(
+            "the export is writable, so it may change; use a backup job or a read-only snapshot");
+      }
+      ImageInspector.requireSize(sizeBytes());
+      unitBytes = Math.max(MIN_UNIT_BYTES, Long.highestOneBit(sizeBytes() / MAX_UNITS));
+      for (long mapped = 0; mapped < sizeBytes(); ) {
+        long position = mapped;
+        mapped = call(() -> client.findData(position, this::addData), TIMEOUT);
+      }
+    } catch (IOException | InterruptedException | ImageRefusedException e) {
+      thread.shutdownNow();
+      channel.close();
+      throw e;
+    }
+  }
+
+  private NbdClient connect() throws IOException {
+    try (SymlinkSafeFile socket = SymlinkSafeFile.of(address.socket())) {
+      channel.connect(UnixDomainSocketAddress.of(socket.path()));
+    } catch (IOException e) {
+      throw new IOException(
+          Directories.reason(e) + "; check the socket, and that its server runs", e);
+    }
+    return NbdClient.open(channel, address.export());
+  }
+
+  private void addData(long start, long end) {
+    dataUnits.set((int) (start / unitBytes), (int) ((end - 1) / unitBytes) + 1);
+  }
+
+  private <T> T call(Callable<T> work, Duration timeout)
+      throws LocalFileException, InterruptedException {
+    Future<T> result =
+        thread.submit(
+            () -> {
+              try {
+                return work.call();
+              } catch (IOException e) {
+                throw fail(e);
+              }
+            });
+    try {
+      return result.get(timeout.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw fail(new IOException(e.getCause()));
+    } catch (TimeoutException e) {
+      throw fail(new IOException("no answer within %d s".formatted(timeout.toSeconds()), e));
+    }
+  }
+
+  private LocalFileException fail(IOException problem) {
+    IOException first =
+        Objects.requireNonNullElse(failure.compareAndExchange(null, problem), problem);
+    try {
+      channel.close();
+    } catch (IOException e) {
+      first.addSuppressed(e);
+    }
+    String reason =
+        String.valueOf(first.getMessage())
+            .replaceFirst("^(Broken pipe|Connection reset.*)", "the connection was closed");
+    return new LocalFileException("cannot read %s: %s".formatted(address, reason), first);
+  }
+
+  @Override
+  public String displayName() {
+    return address.toString();
+  }
+
+  @Override
+  public long sizeBytes() {
+    return client.sizeBytes();
+  }
+
+  @Override
+  public long nextData(long position) {
+    int unit = dataUnits.nextSetBit((int) (position / unitBytes));
+    return unit < 0 ? Long.MAX_VALUE : Math.max(position, unit * unitBytes);
+  }
+
+  @Override
+  public long endOfData(long position) {
+    return dataUnits.nextClearBit((int) (position / unitBytes)) * unitBytes;
+  }
+
+  @Override
+  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+    try {
+      read(ByteBuffer.wrap(into, offset, length), position);
+    } catch (LocalFileException e) {
+      throw e.asFailure();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FailureException(FailureCode.CANCELLED, "the transfer was interrupted", e);
+    }
+  }
+
+  private void read(ByteBuffer into, long position)
+      throws LocalFileException, InterruptedException {
+    Objects.checkFromIndexSize(position, into.remaining(), sizeBytes());
+    long end = position + into.remaining();
+    long sectorsEnd = Math.min(sizeBytes(), end + Math.floorMod(-end, SECTOR_BYTES));
+    bufferLock.lockInterruptibly();
+    try {
+      while (into.hasRemaining()) {
+        int skipped = Math.floorMod(end - into.remaining(), SECTOR_BYTES);
+        long start = end - into.remaining() - skipped;
+        int length = (int) Math.min(READ_BYTES, sectorsEnd - start);
+        byte[] sectors =
+            call(
+                () -> {
+                  client.read(start, buffer, length);
+                  return buffer;
+                },
+                TIMEOUT);
+        into.put(sectors, skipped, Math.min(into.remaining(), length - skipped));
+      }
+    } finally {
+      bufferLock.unlock();
+    }
+  }
+
+  /** Probes the connection with a read: the snapshot exists as long as its server responds. */
+  @Override
+  public void requireIntact() throws IOException, InterruptedException {
+    read(ByteBuffer.allocate(1), 0);
+  }
+
+  @Override
+  public void requireIntactAtEnd() throws IOException, InterruptedException {
+    Thread.sleep(ABORT_DELAY.toMillis());
+    requireIntact();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (channel) {
+      Future<?> unused =
+          thread.submit(
+              () -> {
+                client.disconnect();
+                return client;
+              });
+      thread.shutdown();
+      thread.awaitTermination(1, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.sealift.client.follow;
+
+import io.sealift.client.ClientCodec;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.HostReportApi;
+import io.sealift.protocol.api.HostReportApi.HostReport;
+import io.sealift.runtime.schedule.Backoff;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The result of the last {@code image follow} run for one subscription, saved in its cache
+ * directory.
+ *
+ * @param wanted identifies the region's latest version by number, digest and newest coordinator
+ *     decision; absent if the site gave no answer
+ * @param failures how many consecutive runs for that version have failed, or could not remove an
+ *     old template
+ * @param byTimer false if a user has typed the command
+ * @param reportedAt when the head office has last got this result; absent if it has not
+ */
+public record LastFollowResult(
+    HostReport report,
+    Instant at,
+    Optional<String> wanted,
+    int failures,
+    boolean byTimer,
+    Optional<Instant> reportedAt) {
+  private static final String FILE = "last.json";
+
+  /** How often an unchanged result is reported again; rarely, because the link may be metered. */
+  private static final Duration REPEAT = Duration.ofHours(1);
+
+  private static final Duration REPORT_LIMIT = Duration.ofSeconds(15);
+
+  /** Reads the last pass's result. Empty if the file is missing or damaged. */
+  public static Optional<LastFollowResult> read(Path directory) {
+    return ClientCodec.file(directory.resolve(FILE), LastFollowResult.class).readOrEmpty();
+  }
+
+  /** Builds a new pass's result, counting consecutive failures. A manual run resets the count. */
+  public static LastFollowResult after(
+      Optional<LastFollowResult> last,
+      HostReport report,
+      Instant now,
+      Optional<String> wanted,
+      boolean hasFailed,
+      boolean byTimer) {
+    Optional<LastFollowResult> same = last.filter(pass -> pass.wanted.equals(wanted));
+    int before = byTimer ? same.map(LastFollowResult::failures).orElse(0) : 0;
+    Optional<Instant> reportedAt =
+        same.filter(pass -> gist(pass.report).equals(gist(report)))
+            .flatMap(LastFollowResult::reportedAt);
+    return new LastFollowResult(
+        report, now, wanted, hasFailed ? before + 1 : 0, byTimer, reportedAt);
+  }
+
+  /**
+   * Strips ids and amounts from a report's error, so that repetitions of one error compare equal.
+   */
+  private static HostReport gist(HostReport report) {
+    return new HostReport(
+        report.image(),
+        report.region(),
+        report.host(),
+        report.entry(),
+        report.hasTimer(),
+        report.version(),
+        report.error().map(text -> text.replaceAll("[\\w.-]*\\d[\\w.-]*( ([KMGT]i)?B)?", "")),
+        report.program());
+  }
+
+  /**
+   * Returns how long the timer still waits after a failure. A release or a rollback ends the wait,
+   * and so do an upgrade of Sealift and a clock that was set back.
+   */
+  public Optional<Duration> remainingBackoff(Optional<String> nowWanted, Instant now) {
+    Duration left = Duration.between(now, at.plus(Backoff.FOLLOW.after(failures)));
+    return failures > 0
+            && report.program().equals(Optional.of(ProgramRelease.CURRENT))
+            && wanted.equals(nowWanted)
+            && !now.isBefore(at)
+            && !left.isNegative()
+        ? Optional.of(left)
+        : Optional.empty();
+  }
+
+  /**
+   * Saves this result, and sends it to the head office if it has changed or was last sent an hour
+   * ago. A failure is only a warning, because the next run retries.
+   */
+  public void saveAndReport(Path directory, SiteRequestRouter sites, UserMessages notes)
+      throws InterruptedException {
+    Instant now = Instant.now();
+    Optional<Instant> reported = reportedAt;
+    try {
+      if (reported
+          .filter(time -> Duration.between(time, now).abs().compareTo(REPEAT) < 0)
+          .isEmpty()) {
+        var unused =
+            sites.atOffice(
+                () -> sites.client().callWithin(REPORT_LIMIT, HostReportApi.REPORT_HOST, report));
+        reported = Optional.of(now);
+      }
+    } catch (IOException e) {
+      notes.warn("the head office gets this result later: " + e.getMessage());
+    }
+    try {
+      ClientCodec.file(directory.resolve(FILE), LastFollowResult.class)
+          .update(new LastFollowResult(report, at, wanted, failures, byTimer, reported));
+    } catch (IOException e) {
+      notes.warn("cannot save this result: " + e.getMessage());
+    }
+  }
+}

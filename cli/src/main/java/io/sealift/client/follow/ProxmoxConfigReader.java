@@ -1,0 +1,129 @@
+package io.sealift.client.follow;
+
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the configuration of a Proxmox cluster from its shared file system. This is faster than
+ * {@code pvesh}, which takes two seconds per call, and has stale data about other nodes.
+ */
+record ProxmoxConfigReader(Path root) {
+  static final Path USUAL = Path.of("/etc/pve");
+
+  /** The map key under which {@link #storage} returns the storage's type. */
+  static final String TYPE = "type";
+
+  private static final String ENDING = ".conf";
+
+  /**
+   * The name of this node. Fails if the file system is not mounted, because all VMs would then seem
+   * gone.
+   */
+  String node() throws IOException {
+    Path local = root.resolve("local");
+    if (!Files.isSymbolicLink(local)) {
+      throw new IOException(
+          "%s is missing; run this as root on a node of Proxmox VE, while pve-cluster runs"
+              .formatted(local));
+    }
+    return String.valueOf(Files.readSymbolicLink(local).getFileName());
+  }
+
+  /** The VMs and templates of all nodes. */
+  List<ProxmoxVm> vms() throws IOException {
+    List<ProxmoxVm> vms = new ArrayList<>();
+    for (Path node : Directories.list(root.resolve("nodes"))) {
+      for (Path file : Directories.list(node.resolve("qemu-server"))) {
+        String name = String.valueOf(file.getFileName());
+        if (name.matches("[0-9]+\\.conf")) {
+          read(file)
+              .map(
+                  text ->
+                      ProxmoxVm.parse(
+                          String.valueOf(node.getFileName()),
+                          name.substring(0, name.length() - ENDING.length()),
+                          text,
+                          Instant.ofEpochMilli(file.toFile().lastModified())))
+              .ifPresent(vms::add);
+        }
+      }
+    }
+    return vms;
+  }
+
+  ProxmoxVm vm(String id) throws IOException {
+    return vms().stream()
+        .filter(vm -> vm.id().equals(id))
+        .findAny()
+        .orElseThrow(() -> new IOException("somebody has deleted VM " + id));
+  }
+
+  /** The pool of a VM. Each pool is a line {@code pool:NAME:COMMENT:VMS:STORAGES:}. */
+  Optional<String> pool(String id) throws IOException {
+    return read(root.resolve("user.cfg")).stream()
+        .flatMap(String::lines)
+        .map(line -> line.split(":", -1))
+        .filter(
+            fields ->
+                fields.length > 3
+                    && fields[0].equals("pool")
+                    && List.of(fields[3].split(",", -1)).contains(id))
+        .map(fields -> fields[1])
+        .findFirst();
+  }
+
+  /**
+   * The options of a storage. Its section starts with {@code TYPE: NAME}, and the options are
+   * indented.
+   */
+  Map<String, String> storage(String name) throws IOException {
+    Map<String, String> options = new TreeMap<>();
+    boolean isInside = false;
+    for (String line : read(root.resolve("storage.cfg")).orElse("").lines().toList()) {
+      String[] words = line.strip().split("\\s+", 2);
+      if (words[0].endsWith(":")) {
+        isInside = words.length == 2 && words[1].equals(name);
+        if (isInside) {
+          options.put(TYPE, words[0].replace(":", ""));
+        }
+      } else if (isInside) {
+        options.put(words[0], words.length == 2 ? words[1] : "1");
+      }
+    }
+    return options;
+  }
+
+  /**
+   * Whether the cluster reports another node as offline, or has removed it. The node's VM
+   * configuration files remain visible in both cases.
+   */
+  boolean isOffline(String node) throws IOException {
+    Pattern online =
+        Pattern.compile("\"" + Pattern.quote(node) + "\"\\s*:\\s*\\{[^}]*\"online\"\\s*:\\s*1");
+    return !node.equals(node())
+        && read(root.resolve(".members")).filter(text -> !online.matcher(text).find()).isPresent();
+  }
+
+  /**
+   * Reads a file, or returns empty if it is missing: other Proxmox nodes may delete files at any
+   * time.
+   */
+  private static Optional<String> read(Path file) throws IOException {
+    try {
+      return Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+}

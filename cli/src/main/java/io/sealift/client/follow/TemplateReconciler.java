@@ -1,0 +1,326 @@
+package io.sealift.client.follow;
+
+import io.sealift.client.follow.VmTemplatePlatform.Template;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteImageCatalog;
+import io.sealift.client.trust.DigestCheck;
+import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VersionWithdrawalHistory;
+import io.sealift.runtime.privilege.RootPathChecks;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * One reconciliation pass: updates a platform's template to the region's latest version. The next
+ * pass can resume after any step, and the template name moves only to a complete template. Not
+ * thread-safe.
+ */
+public final class TemplateReconciler {
+  private final FollowConfig entry;
+  private final VmTemplatePlatform platform;
+  private final FollowDiskCache cache;
+  private final UserMessages notes;
+  private Optional<Integer> version;
+  private boolean wasRefused;
+
+  /** The error message if removing an incompletely imported template has failed. */
+  private Optional<String> unfinished = Optional.empty();
+
+  /** The ids of the templates that this pass could not remove, and will not try again. */
+  private final Set<String> stayed = new HashSet<>();
+
+  /** Supplies the versions and disks of the followed image from its region. */
+  public interface ImageSource {
+    /** Returns the region's versions of the followed image. */
+    SiteImageCatalog catalog() throws IOException, InterruptedException;
+
+    /** Returns the sizes of an image's disks, in their order. Reads no block. */
+    List<TemplateSpec.DiskSize> sizes(ImageJson image)
+        throws IOException, InterruptedException, CommandFailure;
+
+    /** Writes an image's disks into the cache, and returns them in their order. */
+    List<Path> export(ImageJson image) throws IOException, InterruptedException, CommandFailure;
+  }
+
+  /**
+   * Prepares one update of the platform's template, without running it.
+   *
+   * @param version the version of the platform's current template after the previous update
+   * @param notes gets a line for each change
+   */
+  public TemplateReconciler(
+      FollowDiskCache cache,
+      VmTemplatePlatform platform,
+      Optional<Integer> version,
+      UserMessages notes) {
+    this.entry = cache.entry();
+    this.cache = cache;
+    this.platform = platform;
+    this.version = version;
+    this.notes = notes;
+  }
+
+  /**
+   * Returns the version of the platform's current template, as last seen. Valid after a failed
+   * pass, too.
+   */
+  public Optional<Integer> version() {
+    return version;
+  }
+
+  /**
+   * Whether the platform has refused to remove a template. Asking again soon would only fill its
+   * log.
+   */
+  public boolean wasRefused() {
+    return wasRefused;
+  }
+
+  /**
+   * Adds the latest version's template if needed, makes it current, and prunes old ones.
+   *
+   * @throws OutdatedVersionException if the site reports an outdated latest version, or an older
+   *     version without a signed rollback
+   * @throws InsufficientSpaceException if the cache or the platform lacks the space
+   */
+  public void run(ImageSource source, RollbackGuard seen)
+      throws IOException, InterruptedException, CommandFailure {
+    List<Template> present = completeTemplates();
+    SiteImageCatalog site = source.catalog();
+    SiteImage latest = site.find(entry.image());
+    VersionWithdrawalHistory history =
+        latest
+            .history()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "%s is no name of a released version".formatted(entry.image())));
+    if (!seen.admit(latest, history, present)) {
+      // The region's latest version is older than the host's, perhaps because the region lost its
+      // disk. Keep the host's template.
+      cache.tidy(SnapshotGeometry.MAX_DISKS);
+      return;
+    }
+    latest.notice().ifPresent(notes);
+    ImageJson image = latest.image();
+    requireTrusted(image);
+    OwnershipTag mark = entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
+    mark.requireReadable();
+    if (present.stream().map(Template::mark).noneMatch(mark::isSameAs)) {
+      List<Template> unnamed = present.stream().filter(template -> !template.isCurrent()).toList();
+      present =
+          add(mark, image, source, () -> removeUnwanted(unnamed, mark.version(), history, false));
+    }
+    cache.tidy(image.disks().size());
+    Template wanted =
+        present.stream()
+            .filter(template -> template.mark().isSameAs(mark))
+            .max(Comparator.comparing(Template::isCurrent))
+            .orElseThrow(
+                () -> new IOException("%s lacks the new template".formatted(entry.destination())));
+    List<Template> others = present.stream().filter(Predicate.not(wanted::equals)).toList();
+    List<Template> named = others.stream().filter(Template::isCurrent).toList();
+    if (!wanted.isCurrent() || !named.isEmpty()) {
+      platform.makeCurrent(wanted, named);
+    }
+    version = Optional.of(mark.version());
+    seen.named(mark.version());
+    removeUnwanted(others, mark.version(), history, true);
+  }
+
+  /**
+   * Verifies the image's digest, and its signature if required. Runs before every change, including
+   * a rollback to an existing template.
+   */
+  private void requireTrusted(ImageJson image) throws IOException, CommandFailure {
+    DigestCheck.require(entry.image(), image);
+    if (entry.trust().isPresent()) {
+      Path file = Path.of(entry.trust().get());
+      RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
+      var unused = TrustedKeysFile.read(file).require(entry.image(), image);
+    }
+  }
+
+  /**
+   * Removes incomplete templates that an interrupted run left behind, and returns the complete
+   * templates.
+   *
+   * @throws CommandFailure with {@code REFUSED} if a foreign template uses the configured template
+   *     name
+   */
+  public List<Template> completeTemplates()
+      throws IOException, InterruptedException, CommandFailure {
+    List<Template> complete = new ArrayList<>();
+    for (Template template : platform.list()) {
+      if (template.isComplete()) {
+        complete.add(template);
+      } else {
+        remove(template, "unfinished");
+      }
+    }
+    version =
+        complete.stream().filter(Template::isCurrent).map(it -> it.mark().version()).findFirst();
+    return complete;
+  }
+
+  /** Frees space by removing templates that are obsolete whether or not the new one is added. */
+  private interface TemplatePruner {
+    void run() throws InterruptedException;
+  }
+
+  private List<Template> add(
+      OwnershipTag mark, ImageJson image, ImageSource source, TemplatePruner pruning)
+      throws IOException, InterruptedException, CommandFailure {
+    if (image.disks().size() > 1 && !platform.takesSeveralDisks()) {
+      throw CommandFailure.refused(
+          "%s has %d disks, but %s takes one; use --run with your own program"
+              .formatted(mark.source(), image.disks().size(), entry.kind()));
+    }
+    if (unfinished.isPresent()) {
+      // Stop while an incomplete template cannot be removed, or each pass could leak another one.
+      throw new IOException(unfinished.get());
+    }
+    TemplateSpec template =
+        new TemplateSpec(mark, image.build().orElseThrow(), source.sizes(image));
+    try (LockedDiskWriter writing = new LockedDiskWriter(template, () -> source.export(image))) {
+      try {
+        writing.requireRoom();
+      } catch (InsufficientSpaceException e) {
+        // Delete old templates before the import only if space is short, so that otherwise a
+        // command with bad options changes nothing.
+        pruning.run();
+        writing.requireRoom();
+      }
+      platform.add(template, writing);
+    } catch (IOException | CommandFailure e) {
+      // Clean up at once: the storage may be full, and running VMs cannot wait for the next pass.
+      try {
+        cache.afterFailure();
+        var unused = completeTemplates();
+      } catch (IOException | CommandFailure another) {
+        e.addSuppressed(another);
+      }
+      throw e;
+    }
+    return completeTemplates();
+  }
+
+  /**
+   * Downloads a template's disks under a lock that all of the user's {@code image follow} runs
+   * share. Holds the lock until the checked free space is used, so that two runs cannot count on
+   * the same space.
+   */
+  private final class LockedDiskWriter implements VmTemplatePlatform.DiskFiles, AutoCloseable {
+    private final TemplateSpec template;
+    private final VmTemplatePlatform.DiskFiles export;
+    private Optional<FileChannel> turn = Optional.empty();
+
+    LockedDiskWriter(TemplateSpec template, VmTemplatePlatform.DiskFiles export) {
+      this.template = template;
+      this.export = export;
+    }
+
+    void requireRoom() throws IOException, InterruptedException, CommandFailure {
+      var unused = requireRoomOnPlatform();
+      cache.makeRoom(template, platform.scratchBytes(template));
+    }
+
+    /** Checks the platform's free space. Returns false if the platform does not report it. */
+    private boolean requireRoomOnPlatform()
+        throws IOException, InterruptedException, CommandFailure {
+      Optional<SpaceCheck> room = platform.spaceCheck(template);
+      if (room.isPresent()) {
+        room.get().require(entry, template.mark());
+      }
+      return room.isPresent();
+    }
+
+    @Override
+    public List<Path> write() throws IOException, InterruptedException, CommandFailure {
+      turn = Optional.of(cache.awaitTurn(notes));
+      cache.makeRoom(template, platform.scratchBytes(template));
+      List<Path> disks = export.write();
+      // Check the space again: time has passed, and the cache may share the platform's disk.
+      if (!requireRoomOnPlatform() && platform.scratchBytes(template) == 0) {
+        close();
+      }
+      notes.accept("giving %s to %s".formatted(template.mark().source(), entry.destination()));
+      return disks;
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (turn.isPresent()) {
+        turn.get().close();
+      }
+    }
+  }
+
+  /**
+   * Removes templates that are replaced, withdrawn, or beyond the number to keep.
+   *
+   * @param hasLatest whether the wanted template of the latest version exists; if not, other
+   *     templates of that version are kept
+   */
+  private void removeUnwanted(
+      List<Template> others, int latest, VersionWithdrawalHistory history, boolean hasLatest)
+      throws InterruptedException {
+    int kept = 1;
+    Comparator<Template> byVersion = Comparator.comparing(it -> it.mark().version());
+    for (Template template : others.stream().sorted(byVersion.reversed()).toList()) {
+      int number = template.mark().version();
+      if (number == latest) {
+        if (hasLatest) {
+          remove(template, "replaced");
+        }
+      } else if (history.withdrawn().contains(number)) {
+        remove(template, "withdrawn");
+      } else if (number > latest && history.hasTakenBack(number)) {
+        remove(template, "deleted or skipped");
+      } else if (++kept > entry.keep()) {
+        remove(template, "old");
+      }
+    }
+  }
+
+  /**
+   * Removes a template unless it is in use. A failure is only a warning, because a later pass
+   * retries.
+   */
+  private void remove(Template template, String why) throws InterruptedException {
+    if (stayed.contains(template.id())) {
+      return;
+    }
+    String what = "the %s template %s".formatted(why, template.mark().numberedName());
+    try {
+      Optional<String> reason =
+          template.isComplete() ? platform.reasonToKeep(template) : Optional.empty();
+      if (reason.isPresent()) {
+        stayed.add(template.id());
+        notes.accept("kept %s: %s".formatted(what, reason.get()));
+      } else {
+        platform.remove(template);
+        notes.accept("removed " + what);
+      }
+    } catch (IOException e) {
+      stayed.add(template.id());
+      wasRefused = true;
+      notes.warn("kept %s: %s".formatted(what, e.getMessage()));
+      if (!template.isComplete()) {
+        unfinished = Optional.of("cannot remove %s: %s".formatted(what, e.getMessage()));
+      }
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.sealift.client.follow;
+
+import io.sealift.client.report.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A virtualization platform that stores VM templates, such as Proxmox or Incus. The platform holds
+ * all state, so an interrupted update needs no recovery log. Not thread-safe.
+ */
+public interface VmTemplatePlatform {
+  /**
+   * A template or image on the platform that Sealift has created for a {@link FollowConfig}.
+   * Sealift knows it by its {@link OwnershipTag}.
+   *
+   * @param id the platform's name for it
+   * @param isComplete false if its import has not ended
+   * @param isCurrent whether it has the configured template name, from which users create VMs
+   */
+  record Template(String id, OwnershipTag mark, boolean isComplete, boolean isCurrent) {}
+
+  /** Writes the disks of a new template into the cache. */
+  @FunctionalInterface
+  interface DiskFiles {
+    /**
+     * Downloads the disks, and returns their qcow2 files, the system disk first.
+     *
+     * @throws InsufficientSpaceException if the cache or the platform lacks the space
+     */
+    List<Path> write() throws IOException, InterruptedException, CommandFailure;
+  }
+
+  /**
+   * Validates the {@code image follow} settings against the platform without changing anything. A
+   * run that finds the template up to date would not notice invalid settings.
+   */
+  default void check() throws IOException, InterruptedException, CommandFailure {}
+
+  /**
+   * Returns the templates that Sealift has created for this {@link FollowConfig}, and changes
+   * nothing.
+   *
+   * @throws CommandFailure with {@code REFUSED} if a foreign template uses the configured template
+   *     name
+   */
+  List<Template> list() throws IOException, InterruptedException, CommandFailure;
+
+  /**
+   * Returns the needed and the free space for a new template. Empty if the platform does not report
+   * its space.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the platform cannot run the image, or {@code
+   *     USAGE} if the user sets an option that Sealift sets itself
+   */
+  default Optional<SpaceCheck> spaceCheck(TemplateSpec template)
+      throws IOException, InterruptedException, CommandFailure {
+    return Optional.empty();
+  }
+
+  /** The bytes that {@link #add} writes into the cache, beside the disks. */
+  default long scratchBytes(TemplateSpec template) {
+    return 0;
+  }
+
+  /**
+   * Adds a template, but does not make it current. Every object must carry its ownership tag from
+   * the start, in case the process is killed.
+   *
+   * @param disks downloads the disks; call it as late as possible, so that invalid settings fail
+   *     before the download
+   * @throws CommandFailure if the platform refuses the template, or {@link DiskFiles#write} fails
+   */
+  void add(TemplateSpec template, DiskFiles disks)
+      throws IOException, InterruptedException, CommandFailure;
+
+  /**
+   * Makes a complete template the current one: moves the configured template name to it from {@code
+   * others}, along with the user's tags and permissions.
+   */
+  void makeCurrent(Template wanted, List<Template> others) throws IOException, InterruptedException;
+
+  /**
+   * Returns why an old template must not be removed, if so. Unlike a refused removal, this check
+   * adds nothing to the platform's log.
+   */
+  default Optional<String> reasonToKeep(Template template)
+      throws IOException, InterruptedException {
+    return Optional.empty();
+  }
+
+  /**
+   * Deletes a template.
+   *
+   * @throws IOException if the platform refuses
+   */
+  void remove(Template template) throws IOException, InterruptedException;
+
+  default boolean takesSeveralDisks() {
+    return false;
+  }
+}

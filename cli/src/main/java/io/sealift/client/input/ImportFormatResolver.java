@@ -1,0 +1,147 @@
+package io.sealift.client.input;
+
+import io.sealift.client.disk.NbdSourceDisk;
+import io.sealift.client.format.DiskFileRange;
+import io.sealift.client.format.FileKind;
+import io.sealift.client.format.ImageFormat;
+import io.sealift.client.format.ImageInspector;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.format.InspectedImage;
+import io.sealift.client.report.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Decides how a file of an import is read.
+ *
+ * <p>The content alone never decides the format. A guest can write a qcow2 header into its raw
+ * disk, which would then name other files of this machine as its base. So the file's name, which no
+ * guest can change, must agree with the content, or the user states the format.
+ *
+ * @param format the format that the user stated; for a compressed file, that of its content
+ * @param allowsTruncated whether a raw disk may be shorter than its partition table says
+ */
+public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsTruncated) {
+  private static final String AS_RAW = "--format raw if its bytes are the disk";
+
+  /**
+   * Returns the rules for a data disk. They ignore {@code --format}, which is usually meant for the
+   * system disk, if the file is an OVA or its extension matches its content.
+   */
+  ImportFormatResolver ofDataDisk(String shown, Optional<FileKind> kind) {
+    Optional<ImageFormat> named = ImageFormat.ofFileName(Compression.unpackedName(shown));
+    boolean agrees =
+        named.isPresent()
+            && named.equals(kind.isEmpty() ? Optional.of(ImageFormat.RAW) : kind.get().format());
+    return agrees || isNamedOva(shown)
+        ? new ImportFormatResolver(Optional.empty(), allowsTruncated)
+        : this;
+  }
+
+  /** Returns the compression to unpack. Standard input has no name, so its content decides. */
+  Optional<Compression> compression(String shown, Optional<FileKind> kind) throws CommandFailure {
+    Optional<Compression> content = kind.flatMap(Compression::of);
+    Optional<Compression> named = Compression.ofFileName(shown);
+    if (content.isPresent() && FileKind.isPackedArchive(shown)) {
+      throw cannotImport(shown, FileKind.TAR);
+    }
+    if (named.isPresent() && content.isEmpty()) {
+      throw CommandFailure.refused(
+          "%s is named %s, but its content is not compressed; get the file again, or rename it"
+              .formatted(shown, named.get().label()));
+    }
+    if (content.isEmpty()
+        || named.isPresent()
+        || isNamedOva(shown)
+        || shown.equals(StdinDisk.SHOWN)) {
+      return content;
+    }
+    if (format.isEmpty()) {
+      throw CommandFailure.refused(
+          "%s looks like %s, but its name does not end in %s; rename it, or add %s"
+              .formatted(shown, content.get().label(), content.get().suffix(), AS_RAW));
+    }
+    return isRaw() ? Optional.empty() : content;
+  }
+
+  /** Whether the unpacked file is read as an OVA. */
+  boolean isOva(String shown, Optional<FileKind> kind) throws CommandFailure {
+    if (isNamedOva(shown) && format.isPresent()) {
+      throw CommandFailure.refused(
+          "%s: an OVA states the formats of its disks; leave out --format".formatted(shown));
+    }
+    return isNamedOva(shown)
+        || (shown.equals(StdinDisk.SHOWN)
+            && format.isEmpty()
+            && kind.equals(Optional.of(FileKind.TAR)));
+  }
+
+  private static boolean isNamedOva(String shown) {
+    return Compression.unpackedName(shown).toLowerCase(Locale.ROOT).endsWith(".ova");
+  }
+
+  /** Returns the format of an unpacked file with one disk. */
+  ImageFormat formatOf(String shown, Optional<FileKind> kind) throws CommandFailure {
+    if (shown.matches("(?is).*\\.(ovf|mf)") && format.isEmpty()) {
+      throw CommandFailure.refused(
+          shown
+              + " is one file of an OVF folder; pack all files there, and import the result: tar cf"
+              + " ../vm.ova *");
+    }
+    if (shown.matches("(?is).*\\.(lzma|lzo|lz|br|gpg|pgp|age)") && format.isEmpty()) {
+      throw CommandFailure.refused(
+          "%s is packed or encrypted, by its name; unpack it, or add %s".formatted(shown, AS_RAW));
+    }
+    if (kind.isPresent() && kind.get().format().isEmpty() && !isRaw()) {
+      throw cannotImport(shown, kind.get());
+    }
+    ImageFormat named =
+        ImageFormat.ofFileName(Compression.unpackedName(shown)).orElse(ImageFormat.RAW);
+    ImageFormat content = kind.flatMap(FileKind::format).orElse(ImageFormat.RAW);
+    if (format.isPresent() || named == content) {
+      return format.orElse(content);
+    }
+    if (shown.equals(StdinDisk.SHOWN)) {
+      throw CommandFailure.refused(
+          "%s looks like %s; add --format %2$s, or %s".formatted(shown, content.label(), AS_RAW));
+    }
+    throw CommandFailure.refused(
+        content == ImageFormat.RAW
+            ? "%s is named %s, but its content is not %2$s; add %s, or check the file"
+                .formatted(shown, named.label(), AS_RAW)
+            : "%s looks like %s, but its name does not end in .%2$s; add --format %2$s if it is a %2$s file, or %s"
+                .formatted(shown, content.label(), AS_RAW));
+  }
+
+  InspectedImage inspect(DiskFileRange source, ImageFormat declared)
+      throws IOException, ImageRefusedException {
+    return new ImageInspector(allowsTruncated).inspect(source, declared);
+  }
+
+  /** Requires a raw disk, because an NBD export is read in place and cannot be converted. */
+  void inspect(NbdSourceDisk export) throws IOException, ImageRefusedException {
+    Optional<FileKind> kind = new ImageInspector(allowsTruncated).inspectRaw(export);
+    if (kind.isPresent() && !isRaw()) {
+      throw new ImageRefusedException(
+          "it looks like %s; import the file itself, or add %s"
+              .formatted(kind.get().label(), AS_RAW));
+    }
+  }
+
+  private boolean isRaw() {
+    return format.equals(Optional.of(ImageFormat.RAW));
+  }
+
+  private static CommandFailure cannotImport(String shown, FileKind kind) {
+    String advice = "to get the disk: " + kind.unpackCommand(Path.of(shown));
+    if (shown.equals(StdinDisk.SHOWN)) {
+      advice = "unpack it in the pipe";
+    } else if (kind != FileKind.TAR && Compression.ofFileName(shown).isPresent()) {
+      advice = "unpack it first";
+    }
+    return CommandFailure.refused(
+        "%s looks like %s, which cannot be imported; %s".formatted(shown, kind.label(), advice));
+  }
+}

@@ -1,0 +1,199 @@
+package io.sealift.client.input;
+
+import io.sealift.client.disk.BlockDevice;
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.disk.LocalDisk;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.disk.NbdSourceDisk;
+import io.sealift.client.disk.QemuImageLock;
+import io.sealift.client.format.DiskFileRange;
+import io.sealift.client.format.FileKind;
+import io.sealift.client.format.FirmwareDetector;
+import io.sealift.client.format.ImageInspector;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.format.InspectedImage;
+import io.sealift.client.nbd.NbdAddress;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.BootFindings;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
+import io.sealift.runtime.privilege.UntrustedPathException;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The inspected files of one import, as raw disks. Used by one thread. */
+public final class ImportSourceDisks implements AutoCloseable {
+  private static final int SECTOR_BYTES = 512;
+  private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
+
+  private final ImportFormatResolver rules;
+  private final ImportWorkspace workspace;
+  private final List<RawDisk> raw = new ArrayList<>();
+  private final List<LocalDisk> disks = new ArrayList<>();
+  private final List<SymlinkSafeFile> opened = new ArrayList<>();
+  private BootFindings stated = BootFindings.NONE;
+
+  private ImportSourceDisks(ImportFormatResolver rules, ImportWorkspace workspace) {
+    this.rules = rules;
+    this.workspace = workspace;
+  }
+
+  /**
+   * Inspects, unpacks, converts and opens the files. Closing the result also closes the workspace.
+   *
+   * @param piped standard input, which is read for the argument {@code -}; if empty, {@code -} is
+   *     an ordinary file name
+   * @throws CommandFailure if a file is refused, or cannot be converted
+   */
+  public static ImportSourceDisks open(
+      List<? extends DiskInput> inputs,
+      ImportFormatResolver rules,
+      ImportWorkspace workspace,
+      Optional<StdinDisk> piped)
+      throws IOException, InterruptedException, CommandFailure {
+    ImportSourceDisks source = new ImportSourceDisks(rules, workspace);
+    try {
+      for (DiskInput input : inputs) {
+        if (input instanceof DiskInput.FromFile file) {
+          source.add(
+              file.path(), file.path().equals(StdinDisk.ARGUMENT) ? piped : Optional.empty());
+        } else {
+          source.add(((DiskInput.FromNbd) input).address());
+        }
+      }
+      return source;
+    } catch (IOException | InterruptedException | CommandFailure e) {
+      source.close();
+      throw e;
+    }
+  }
+
+  public List<LocalDisk> disks() {
+    return List.copyOf(disks);
+  }
+
+  /**
+   * Returns the local files that hold the raw disks, valid until this object is closed. Disks read
+   * over NBD are omitted.
+   */
+  public List<RawDisk> files() {
+    return List.copyOf(raw);
+  }
+
+  /**
+   * Detects whether the disks boot by BIOS or UEFI. If the first input is an OVA, adds the firmware
+   * and operating system that it declares.
+   */
+  public BootFindings findings() throws IOException {
+    return new BootFindings(
+        FirmwareDetector.onlyFirmware(disks),
+        FirmwareDetector.bootsBothWays(disks.get(0)) ? Optional.of(true) : Optional.empty(),
+        stated.ovaFirmware(),
+        stated.ovaIsWindows());
+  }
+
+  private void add(NbdAddress address) throws IOException, InterruptedException, CommandFailure {
+    try {
+      NbdSourceDisk export = new NbdSourceDisk(address);
+      disks.add(export);
+      rules.inspect(export);
+    } catch (ImageRefusedException e) {
+      throw CommandFailure.refused("%s: %s".formatted(address, e.getMessage()), e);
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw CommandFailure.failed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void add(Path file, Optional<StdinDisk> piped)
+      throws IOException, InterruptedException, CommandFailure {
+    String shown = piped.isPresent() ? StdinDisk.SHOWN : file.toString();
+    try {
+      if (piped.isPresent()) {
+        // Check for QEMU's lock here too: standard input may be redirected from a disk file that a
+        // VM is writing.
+        if (Files.isReadable(STANDARD_INPUT)) {
+          QemuImageLock.requireUnwritten(STANDARD_INPUT, STANDARD_INPUT);
+        }
+        add(piped.get().saveIn(workspace), shown);
+        return;
+      }
+      DiskFile.Identity identity = DiskFile.Identity.of(file);
+      SymlinkSafeFile input = SymlinkSafeFile.of(file);
+      opened.add(input);
+      QemuImageLock.requireUnwritten(input.path(), file);
+      if (DiskFileRange.isBlockDevice(file) && BlockDevice.isMounted(file)) {
+        workspace.warn(
+            "%s is mounted, so the image may lack recent writes; unmount or freeze it"
+                .formatted(file));
+      }
+      add(DiskFileRange.whole(input.path()), shown);
+      if (!DiskFile.Identity.of(file).equals(identity)) {
+        throw CommandFailure.refused("%s changed during the import".formatted(file));
+      }
+    } catch (ImageRefusedException e) {
+      throw CommandFailure.refused("%s: %s".formatted(shown, e.getMessage()), e);
+    } catch (LocalFileException.InUse e) {
+      throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
+    } catch (ClosedByInterruptException e) {
+      throw new InterruptedException();
+    } catch (NoSuchFileException | AccessDeniedException | UntrustedPathException e) {
+      throw e;
+    } catch (IOException e) {
+      throw CommandFailure.failed(
+          "cannot convert %s: %s".formatted(shown, workspace.explain(e)), e);
+    }
+  }
+
+  private void add(DiskFileRange file, String shown)
+      throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
+    for (RawDisk disk : disksOf(file, shown)) {
+      raw.add(disk);
+      disks.add(DiskFile.open(disk.file(), disk.sizeBytes()));
+    }
+  }
+
+  private List<RawDisk> disksOf(DiskFileRange file, String shown)
+      throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
+    String name = shown.substring(shown.lastIndexOf('/') + 1);
+    DiskFileRange source = file;
+    Optional<FileKind> kind = new ImageInspector().detectKind(source);
+    Optional<Compression> compression = rules.compression(shown, kind);
+    if (compression.isPresent()) {
+      source = workspace.unpacked(List.of(file), name, compression.get());
+      workspace.release(file.path());
+      kind = new ImageInspector().detectKind(source);
+    }
+    ImportFormatResolver own = disks.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
+    if (own.isOva(shown, kind)) {
+      OvaArchive ova = new OvaArchive(source, workspace);
+      stated = disks.isEmpty() ? ova.findings() : stated;
+      return ova.disks(rules);
+    }
+    InspectedImage image = rules.inspect(source, own.formatOf(shown, kind));
+    if (image.sizeBytes() % SECTOR_BYTES != 0 && own.format().isEmpty() && !name.endsWith(".raw")) {
+      workspace.warn(
+          "%s does not end with a whole sector, so it may be cut off or no disk".formatted(name));
+    }
+    return List.of(new RawDisk(workspace.raw(image, name, image.sizeBytes()), image.sizeBytes()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (LocalDisk disk : disks) {
+      disk.close();
+    }
+    for (SymlinkSafeFile file : opened) {
+      file.close();
+    }
+    workspace.close();
+  }
+}

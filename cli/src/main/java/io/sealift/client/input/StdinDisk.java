@@ -1,0 +1,50 @@
+package io.sealift.client.input;
+
+import io.sealift.client.download.Checksum;
+import io.sealift.client.format.DiskFileRange;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.report.CommandFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Optional;
+
+/**
+ * A file on standard input. It is written to a temporary file first, because a retry reads segments
+ * again.
+ *
+ * @param sizeBytes the required size of the input. Without it, the failure of the program that
+ *     writes to the pipe looks like the end of the file
+ * @param checksum the required checksum of the input
+ */
+public record StdinDisk(InputStream input, Optional<Long> sizeBytes, Optional<Checksum> checksum) {
+  /** The file name that means standard input. */
+  public static final Path ARGUMENT = Path.of("-");
+
+  static final String SHOWN = "standard input";
+
+  DiskFileRange saveIn(ImportWorkspace workspace)
+      throws IOException, ImageRefusedException, CommandFailure {
+    Optional<MessageDigest> digest = checksum.map(Checksum::newDigest);
+    // Reads through a channel, because only then does Ctrl-C interrupt the read.
+    InputStream stream = Channels.newInputStream(Channels.newChannel(input));
+    DiskFileRange saved =
+        workspace.saved(
+            into -> {
+              int length = stream.readNBytes(into, 0, into.length);
+              digest.ifPresent(sum -> sum.update(into, 0, length));
+              return length;
+            });
+    if (sizeBytes.isPresent() && sizeBytes.get() != saved.sizeBytes()) {
+      throw CommandFailure.refused(
+          "standard input ended after %d bytes, but --size is %d"
+              .formatted(saved.sizeBytes(), sizeBytes.get()));
+    }
+    if (checksum.isPresent()) {
+      checksum.get().require(Checksum.of(digest.orElseThrow()), SHOWN);
+    }
+    return saved;
+  }
+}

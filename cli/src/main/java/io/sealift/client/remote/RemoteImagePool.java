@@ -1,0 +1,264 @@
+package io.sealift.client.remote;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteClient;
+import io.sealift.client.site.SiteImageCatalog;
+import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.ImageId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.ListFilter;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+
+/**
+ * The images of one region that an access key may read, including images that are still being
+ * copied. Readers of an image share its sessions and cached blocks. Safe for use by many threads.
+ *
+ * <p>Methods wait for an answer without a limit. They fail with {@code SOURCE_GONE} for an unknown
+ * image, and with {@code TICKET_REFUSED} after any other refusal.
+ */
+public final class RemoteImagePool implements AutoCloseable {
+  private static final long CACHE_BYTES = 128 << 20;
+
+  /**
+   * The interval of the sweep that closes unused images. An image is closed one to two intervals
+   * after its last reader leaves.
+   */
+  private static final Duration IDLE = Duration.ofMinutes(1);
+
+  /**
+   * The timeout for coordinator requests, so that an image unknown to the site fails within 5
+   * seconds even over a dead link.
+   */
+  static final Duration OFFICE_LIMIT = Duration.ofSeconds(4);
+
+  private static final class OpenImage {
+    final ImageJson description;
+    final ImageReadLease access;
+    final List<AgentBlockSource> disks = new ArrayList<>();
+    int readers;
+    boolean wasUsed;
+
+    OpenImage(ImageJson description, ImageReadLease access) {
+      this.description = description;
+      this.access = access;
+    }
+
+    void close() {
+      disks.forEach(AgentBlockSource::close);
+      access.close();
+    }
+  }
+
+  private final SiteRequestRouter sites;
+  private final ApiClient client;
+  private final String region;
+  private final Predicate<ImageJson> chosen;
+  private final UserMessages notes;
+  private final BlockCache cache =
+      new BlockCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() * 2 / 3));
+  private final Map<ImageId, OpenImage> opened = new HashMap<>();
+
+  private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
+  private final BackgroundScheduler sweep = new BackgroundScheduler("idle-images");
+
+  /**
+   * Creates the collection, which opens images on demand.
+   *
+   * @param chosen selects images by their descriptions. All others count as unknown
+   * @param notes gets a line for people when reads wait, fail or change their region; on any thread
+   */
+  public RemoteImagePool(
+      SiteRequestRouter sites, String region, Predicate<ImageJson> chosen, UserMessages notes) {
+    this.sites = sites;
+    this.client = sites.client();
+    this.region = region;
+    this.chosen = chosen.and(image -> image.region().value().equals(region));
+    this.notes = notes;
+    sweep.repeat(IDLE, IDLE, this::closeIdle);
+  }
+
+  /**
+   * Checks with the coordinator that the image may be read.
+   *
+   * @throws RestFailure if access is definitely refused; temporary refusals are ignored
+   */
+  public static void requireReadable(ApiClient client, ImageJson image)
+      throws IOException, InterruptedException {
+    try {
+      client.withTimeout(Duration.ZERO).call(TransferApi.READ_IMAGE.of(image.imageId()));
+    } catch (RestFailure e) {
+      if (e.isFinalRefusal()) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Lists the region's readable images: the account's own, newest first, and then those shared by
+   * other accounts.
+   *
+   * @throws FailureException with {@code TICKET_REFUSED} if access is denied, or {@code CANCELLED}
+   *     on an interrupt
+   */
+  public List<ImageJson> list() throws FailureException {
+    return ask(this::listAtSite, this::listAtOffice).orElseThrow(this::unknown).stream()
+        .filter(chosen)
+        .filter(RemoteImagePool::isReadable)
+        .toList();
+  }
+
+  private List<ImageJson> listAtSite(SiteClient site) throws IOException, InterruptedException {
+    SiteImageCatalog all = site.list(Optional.empty());
+    return all.images().stream()
+        .map(SiteImage::image)
+        .sorted(Comparator.comparing(image -> !image.owner().equals(all.account())))
+        .toList();
+  }
+
+  private List<ImageJson> listAtOffice() throws IOException, InterruptedException {
+    List<ImageJson> images = new ArrayList<>();
+    ListFilter own = ListFilter.NONE.region(region);
+    for (ListFilter filter : List.of(own, own.shared())) {
+      images.addAll(client.call(ImageApi.LIST_IMAGES, filter).images());
+    }
+    return images;
+  }
+
+  private static boolean isReadable(ImageJson image) {
+    return image
+            .status()
+            .isAnyOf(ImageStatus.AVAILABLE, ImageStatus.DAMAGED, ImageStatus.UNREACHABLE)
+        || (image.status().isAnyOf(ImageStatus.WAITING, ImageStatus.CREATING)
+            && image.sourceImageId().isPresent());
+  }
+
+  /**
+   * Opens an image. The caller must close it.
+   *
+   * @throws FailureException with {@code SOURCE_GONE} for an unknown image, {@code TICKET_REFUSED}
+   *     if access is denied, or {@code CANCELLED} on an interrupt
+   */
+  public RemoteImage open(ImageId id) throws FailureException {
+    synchronized (this) {
+      OpenImage known = opened.get(id);
+      if (known != null) {
+        return share(known);
+      }
+    }
+    ImageJson description =
+        ask(
+                site -> site.describe(id),
+                () -> client.callWithin(OFFICE_LIMIT, ImageApi.GET_IMAGE.of(id)))
+            .filter(chosen)
+            .orElseThrow(this::unknown);
+    int disks = description.disks().size();
+    if (disks == 0) {
+      // A failed copy lists no disks, but may be readable from its source. Request a download to
+      // learn the number of disks.
+      disks =
+          ask(site -> site.offer(id), () -> ImageReadLease.askOffice(sites, description))
+              .orElseThrow(this::unknown)
+              .disks()
+              .size();
+    }
+    return add(id, description, disks);
+  }
+
+  private synchronized RemoteImage add(ImageId id, ImageJson description, int disks) {
+    OpenImage image =
+        opened.computeIfAbsent(
+            id, any -> new OpenImage(description, new ImageReadLease(sites, description, notes)));
+    while (image.disks.size() < disks) {
+      image.disks.add(new AgentBlockSource(image.access, image.disks.size(), cache));
+    }
+    return share(image);
+  }
+
+  private RemoteImage share(OpenImage image) {
+    image.readers++;
+    return new RemoteImage(image.description, List.copyOf(image.disks), () -> release(image));
+  }
+
+  private synchronized void release(OpenImage image) {
+    image.readers--;
+    image.wasUsed = true;
+  }
+
+  private synchronized void closeIdle() {
+    for (Iterator<OpenImage> all = opened.values().iterator(); all.hasNext(); ) {
+      OpenImage image = all.next();
+      if (image.readers == 0 && !image.wasUsed) {
+        image.close();
+        all.remove();
+      }
+      image.wasUsed = false;
+    }
+  }
+
+  // Returns a generic "no such image" error, because the coordinator's message may name images that
+  // this server does not offer.
+  private FailureException unknown() {
+    return new FailureException(
+        FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
+  }
+
+  /**
+   * Asks the site or the coordinator, retrying during outages. Empty if the image is not found.
+   * Takes no lock, so callers do not block each other.
+   */
+  private <A> Optional<A> ask(
+      SiteRequestRouter.SiteCall<A> atSite,
+      SiteRequestRouter.HeadOfficeCall<A, IOException> atOffice)
+      throws FailureException {
+    try {
+      for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
+        try {
+          return Optional.of(sites.ask(Optional.of(region), atSite, atOffice));
+        } catch (IOException e) {
+          if (e instanceof RestFailure no && no.isFinalRefusal() && no.isNotFound()) {
+            return Optional.empty();
+          }
+          String reason = ImageReadLease.reason(e);
+          if (!lastRefusal.getAndSet(reason).equals(reason)) {
+            notes.warn(reason);
+          }
+          if (RestFailure.isFinalRefusal(e)) {
+            throw new FailureException(FailureCode.TICKET_REFUSED, reason, e);
+          }
+        }
+      }
+    } catch (InterruptedException e) {
+      throw RemoteDisk.interrupted(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    sweep.close();
+    synchronized (this) {
+      opened.values().forEach(OpenImage::close);
+      opened.clear();
+    }
+  }
+}

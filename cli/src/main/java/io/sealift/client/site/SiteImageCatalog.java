@@ -1,0 +1,181 @@
+package io.sealift.client.site;
+
+import io.sealift.client.ApiJson;
+import io.sealift.client.ImageNames;
+import io.sealift.client.RestFailure;
+import io.sealift.client.UpgradeNeededException;
+import io.sealift.client.site.KnownSitesCache.SavedSite;
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.model.release.NewerFormatDetector;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.view.HostApi;
+import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.security.ticket.TextVerifier;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Images of one site, as a coordinator has signed them. Image names are resolved only from signed
+ * fields, because the agent that sends the list is untrusted.
+ *
+ * @param account the account of this host's access key
+ * @param images the newest first
+ */
+public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImage> images) {
+  private static final Pattern WHOLE_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
+  private static final Pattern PART_OF_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{8,19}");
+
+  /**
+   * Verifies the coordinator's signature on each image in an agent's response. One invalid image
+   * fails the whole response.
+   */
+  static SiteImageCatalog verify(SavedSite site, AccountId account, List<SignedImage> answer)
+      throws IOException {
+    TextVerifier coordinators = TextVerifier.of(site.signingKeys());
+    List<SiteImage> images = new ArrayList<>();
+    for (SignedImage signed : answer) {
+      if (!signed.isSignedBy(coordinators)) {
+        throw new ForgedImageException(site.region());
+      }
+      SiteImage entry = decode(signed, site.region());
+      if (!entry.image().region().equals(site.region())) {
+        throw new ForgedImageException(site.region());
+      }
+      images.add(entry);
+    }
+    images.sort(Comparator.comparing((SiteImage entry) -> entry.image().createdAt()).reversed());
+    return new SiteImageCatalog(site.region(), account, images);
+  }
+
+  /**
+   * Decodes a signed image. An unreadable one fails the whole list, because skipping it could make
+   * an older version look like the latest.
+   */
+  private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
+    try {
+      return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+    } catch (NewerReleaseException e) {
+      throw UpgradeNeededException.toRead("an image in region " + region, e);
+    }
+  }
+
+  /** Returns the query for the images that {@link #find} needs to resolve this text. */
+  static HostApi.ImageSelector choiceFor(String text) {
+    if (WHOLE_ID.matcher(text).matches()) {
+      return new HostApi.ImageSelector(Optional.empty(), Optional.of(new ImageId(text)));
+    }
+    Optional<String> name = ImageName.parse(text).map(ImageName::name);
+    return new HostApi.ImageSelector(
+        PART_OF_ID.matcher(text).matches() ? Optional.empty() : name, Optional.empty());
+  }
+
+  /**
+   * Finds the image that a name, an id or the beginning of an id means.
+   *
+   * @throws RestFailure with status 404 unless exactly one image matches
+   */
+  public SiteImage find(String text) throws RestFailure {
+    // Never treat a full image id as a name, or a deleted image's id could match another image that
+    // is named like it.
+    Optional<SiteImage> named =
+        WHOLE_ID.matcher(text).matches()
+            ? Optional.empty()
+            : ImageName.parse(text).flatMap(this::named);
+    boolean mayBeId = WHOLE_ID.matcher(text).matches() || PART_OF_ID.matcher(text).matches();
+    List<SiteImage> found =
+        Stream.concat(
+                named.stream(),
+                images.stream()
+                    .filter(entry -> mayBeId && entry.image().imageId().value().startsWith(text)))
+            .toList();
+    if (found.size() > 1) {
+      throw RestFailure.of(
+          Refusal.of(RefusalReason.NOT_FOUND, "", "\"%s\" means several images".formatted(text)));
+    }
+    return found.stream().findFirst().orElseThrow(() -> missing(text));
+  }
+
+  private Optional<SiteImage> named(ImageName name) {
+    String owner = name.account().orElse(account.value());
+    return images.stream()
+        .filter(entry -> entry.image().owner().value().equals(owner))
+        // A name without an account prefix must match the caller's own image. The cached account id
+        // may be wrong, so also require the encryption key's name, which only owners see.
+        .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
+        .filter(entry -> entry.image().name().equals(name.name()))
+        .filter(entry -> isVersion(name, entry))
+        .max(
+            Comparator.comparing(
+                    (SiteImage entry) -> !entry.state().is(VersionJson.VersionState.UNSIGNED))
+                .thenComparing(entry -> entry.image().version()));
+  }
+
+  private static boolean isVersion(ImageName name, SiteImage entry) {
+    if (name.digest().isPresent()) {
+      return entry.image().digest().map(ImageDigest::value).equals(name.digest());
+    }
+    return meansLatest(name)
+        ? entry.latest()
+        : name.version().orElseThrow().matches("0*" + entry.image().version());
+  }
+
+  private static boolean meansLatest(ImageName name) {
+    return name.digest().isEmpty() && name.version().orElse("latest").equals("latest");
+  }
+
+  /**
+   * Builds the result of looking up the name or id {@code text}, in the same form as a
+   * coordinator's, but without copies in other regions.
+   */
+  static ImageFound found(String text, SiteImage entry) {
+    ImageJson image = entry.image();
+    Optional<String> notice = Optional.empty();
+    if (image.withdrawn().orElse(false)) {
+      notice = Optional.of(ImageNames.version(image) + " is withdrawn");
+    } else if (!text.equals(image.imageId().value())
+        && ImageName.parse(text).filter(SiteImageCatalog::meansLatest).isPresent()) {
+      notice = entry.notice();
+    }
+    return new ImageFound(image, List.of(image), notice);
+  }
+
+  /** Finds the image with this id, or the copy that has replaced it. */
+  SiteImage find(ImageId id) throws RestFailure {
+    return images.stream()
+        .filter(entry -> entry.hasId(id))
+        .findFirst()
+        .orElseThrow(() -> missing(id.value()));
+  }
+
+  private RestFailure missing(String text) {
+    Optional<NewerReleaseException> newer =
+        ImageName.parse(text)
+            .flatMap(ImageName::digest)
+            .flatMap(digest -> NewerFormatDetector.of(digest, ImageDigest.PREFIX));
+    if (newer.isPresent()) {
+      return RestFailure.of(
+          Refusal.of(RefusalReason.INVALID, "", "this digest " + newer.get().getMessage()));
+    }
+    return RestFailure.of(
+        Refusal.of(
+            RefusalReason.NOT_FOUND,
+            "",
+            "region %s has no image \"%s\" for this access key".formatted(region, text)));
+  }
+}

@@ -1,0 +1,115 @@
+package io.sealift.client.transfer;
+
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.transfer.BlockReadRequest;
+import io.sealift.blocks.transfer.RefusedByPeerException;
+import io.sealift.blocks.transfer.SealedChannel;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.protocol.message.BlockBitmap;
+import io.sealift.security.cipher.TransferCipher;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Reads any blocks of one disk from an agent. Connections stay open, so a request takes one round
+ * trip. Safe for use by many threads.
+ */
+public final class BlockReadSession implements AutoCloseable {
+  /**
+   * How long an idle connection is reused. Agents close one after a minute, and firewalls may drop
+   * it.
+   */
+  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(45);
+
+  private record IdleConnection(BlockConnection connection, long sinceNanos) {}
+
+  private final AgentClient.AnnouncedTransfer ready;
+  private final byte[] key;
+  private final AtomicLong requests = new AtomicLong();
+
+  // The newest connection is reused first, because its TCP window is the widest.
+  private final Deque<IdleConnection> idle = new ArrayDeque<>();
+  private boolean closed;
+
+  BlockReadSession(AgentClient.AnnouncedTransfer ready, byte[] key) {
+    this.ready = ready;
+    this.key = key;
+  }
+
+  /**
+   * Gets up to {@link BlockReadRequest#MAX_BYTES} of blocks, in ascending order.
+   *
+   * @throws TransferRefusedException if the agent cannot open the next block, or sends a wrong one
+   * @throws AgentBusyException if this session may succeed later. Any other failure needs a new
+   *     session
+   */
+  public void read(DiskHashes disk, BlockSet blocks, SegmentWriter writer) throws IOException {
+    BlockReadRequest request =
+        new BlockReadRequest(
+            ready.transferId(), requests.incrementAndGet(), blocks.segment(), blocks.bitmap());
+    try {
+      BlockConnection connection = connection();
+      boolean isReusable = false;
+      try (SealedChannel channel =
+          new SealedChannel(
+              new AgentDataStream(connection),
+              TransferCipher.ofClient(request.answerKey(key)),
+              AgentClient::requireNoInterrupt)) {
+        connection.send(
+            BlockConnection.head(
+                "GET",
+                request.path(),
+                ready.endpoint(),
+                "Authorization",
+                request.authorization(key),
+                BlockBitmap.HEADER,
+                request.bitmap()),
+            StopSignal.NONE);
+        request.receive(disk, channel, writer);
+        connection.endChunks(StopSignal.NONE);
+        isReusable = !connection.hasUnreadBytes();
+      } finally {
+        release(connection, isReusable);
+      }
+    } catch (RefusedByPeerException e) {
+      throw AgentClient.refusal(e);
+    } catch (FailureException e) {
+      throw AgentClient.failure(e);
+    }
+  }
+
+  private BlockConnection connection() throws FailureException {
+    synchronized (this) {
+      while (!idle.isEmpty() && System.nanoTime() - idle.getLast().sinceNanos() > KEPT_NANOS) {
+        idle.removeLast().connection().close();
+      }
+      if (!idle.isEmpty()) {
+        return idle.removeFirst().connection();
+      }
+    }
+    return BlockConnection.open(ready.port(), BlockConnection.Timeouts.DEFAULT, StopSignal.NONE);
+  }
+
+  private synchronized void release(BlockConnection connection, boolean isReusable) {
+    if (isReusable && !closed) {
+      idle.addFirst(new IdleConnection(connection, System.nanoTime()));
+    } else {
+      connection.close();
+    }
+  }
+
+  /** Closes the connections. Running requests continue. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    idle.forEach(each -> each.connection().close());
+    idle.clear();
+  }
+}

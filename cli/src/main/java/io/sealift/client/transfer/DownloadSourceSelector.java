@@ -1,0 +1,226 @@
+package io.sealift.client.transfer;
+
+import io.sealift.client.NoCoordinatorException;
+import io.sealift.client.RestFailure;
+import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.client.trust.DigestCheck;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.protocol.api.TransferApi.DownloadDiskJson;
+import io.sealift.protocol.api.TransferApi.DownloadJson;
+import io.sealift.protocol.api.TransferApi.MismatchReport;
+import io.sealift.protocol.message.TransferMode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Asks the site, or else the head office, where to read one image. After the site has sent wrong
+ * data, the head office may know another copy. Thread-safe.
+ */
+public final class DownloadSourceSelector implements TransferOffer.Source {
+  private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
+
+  /**
+   * The minimum time between mismatch reports for a snapshot, since a VM may retry a corrupt block
+   * endlessly. One report is not enough, because verifying the image clears earlier reports.
+   */
+  private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final SiteRequestRouter sites;
+  private final ImageJson description;
+  private final ImageId image;
+  private final RegionId region;
+  private final SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> question;
+  private final Consumer<String> warnings;
+
+  /** For each snapshot, the last response that said where to download it. */
+  private final Map<SnapshotId, DownloadJson> answers = new ConcurrentHashMap<>();
+
+  private final Set<SnapshotId> faulty = ConcurrentHashMap.newKeySet();
+  private final Map<SnapshotId, Long> reportedAtNanos = new HashMap<>();
+
+  private volatile boolean prefersOffice;
+  private volatile boolean isFromSite;
+
+  /**
+   * Prepares to look up where an image can be downloaded, without sending a request.
+   *
+   * @param question asks the head office for an agent's address and download tickets
+   */
+  public DownloadSourceSelector(
+      SiteRequestRouter sites,
+      ImageJson image,
+      SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> question,
+      Consumer<String> warnings) {
+    this.sites = sites;
+    this.description = image;
+    this.image = image.imageId();
+    this.region = image.region();
+    this.question = question;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Makes later lookups try the head office before the site, until the head office is unreachable
+   * or directs the download to the image's own region.
+   */
+  public void preferOffice() {
+    prefersOffice = true;
+  }
+
+  /**
+   * Fetches an agent's address and fresh tickets for downloading the image.
+   *
+   * @throws RestFailure if access is refused, or the offered disks do not match the image's digest
+   */
+  public DownloadJson ask() throws IOException, InterruptedException {
+    if (prefersOffice) {
+      try {
+        return sites.atOffice(this::askOffice);
+      } catch (IOException e) {
+        if (RestFailure.isFinalRefusal(e)) {
+          throw e;
+        }
+        prefersOffice = false;
+      }
+    }
+    return sites.ask(
+        region.value(), isFromSite, site -> remember(site.offer(image), true), this::askOffice);
+  }
+
+  private DownloadJson askOffice() throws IOException, InterruptedException {
+    DownloadJson answer = question.ask();
+    if (answer.region().equals(region)) {
+      prefersOffice = false;
+    }
+    return remember(answer, false);
+  }
+
+  /**
+   * Verifies the disks in a download response against the image's digest, and records the response.
+   * Every response must pass this check.
+   */
+  private DownloadJson remember(DownloadJson answer, boolean fromSite) throws RestFailure {
+    Optional<String> flaw =
+        DigestCheck.findMismatch(
+            description, answer.disks().stream().map(DownloadDiskJson::digest).toList());
+    if (flaw.isPresent()) {
+      throw RestFailure.of(Refusal.of(RefusalReason.CONFLICT, "", flaw.get()));
+    }
+    isFromSite = fromSite;
+    answer.disks().forEach(disk -> answers.put(disk.snapshotId(), answer));
+    return answer;
+  }
+
+  public TransferOffer offer(DownloadJson answer) throws IOException {
+    return TransferOffer.of(answer, sites.client().proxies());
+  }
+
+  @Override
+  public TransferOffer fetch() throws IOException, InterruptedException {
+    try {
+      return offer(ask());
+    } catch (RestFailure e) {
+      // Wrap a temporary refusal in a plain IOException, because the caller never retries a
+      // RestFailure.
+      throw isFinal(e) ? e : new IOException(e.reason(), e);
+    }
+  }
+
+  /**
+   * Whether the error is permanent. A site's "not found" counts as temporary if the head office is
+   * unreachable and the site has not been serving the image, because the site may not know a new
+   * copy yet.
+   */
+  public boolean isFinal(IOException problem) {
+    return problem instanceof RestFailure failure
+        && failure.isFinalRefusal()
+        && (isFromSite
+            || !failure.isNotFound()
+            || !(failure.getCause() instanceof NoCoordinatorException));
+  }
+
+  @Override
+  public TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
+    TransferMode setting = TransferOffer.transferOf(answer(snapshot).transfer());
+    return wanted.refusalUnder(setting).isPresent() ? setting : wanted;
+  }
+
+  /**
+   * Reports a corrupt snapshot, and fails over to another copy. It never returns to a failed copy,
+   * so it cannot loop.
+   */
+  @Override
+  public void reject(SnapshotId snapshot, CorruptDataException problem)
+      throws IOException, InterruptedException {
+    boolean isFirst = faulty.add(snapshot);
+    String line =
+        "region %s has wrong data: %s".formatted(answer(snapshot).region(), problem.getMessage());
+    DownloadJson next;
+    try {
+      next = sites.atOffice(() -> reportAndAsk(snapshot));
+    } catch (NoCoordinatorException e) {
+      throw new CorruptDataException(line + "; another copy needs the head office", e);
+    } catch (RestFailure e) {
+      throw e.isFinalRefusal() ? failure(line + "; " + e.reason(), e) : e;
+    }
+    if (next.disks().stream().anyMatch(disk -> faulty.contains(disk.snapshotId()))) {
+      throw failure(line + "; there is no other copy within reach", problem);
+    }
+    if (isFirst) {
+      warnings.accept("%s; continuing from region %s".formatted(line, next.region()));
+    }
+  }
+
+  private DownloadJson reportAndAsk(SnapshotId snapshot) throws IOException, InterruptedException {
+    report(snapshot);
+    prefersOffice = true;
+    return askOffice();
+  }
+
+  private static CorruptDataException failure(String line, Exception cause) {
+    Remedy remedy = Remedy.of("to see what to do, the image's owner can run", "status");
+    return new CorruptDataException(remedy.after(line), cause);
+  }
+
+  /**
+   * Reports a digest mismatch to the coordinator. Synchronized, so that other threads ask for
+   * another copy only after the report.
+   */
+  private synchronized void report(SnapshotId snapshot) throws IOException, InterruptedException {
+    Long last = reportedAtNanos.get(snapshot);
+    if (last != null && System.nanoTime() - last < REPORT_PAUSE_NANOS) {
+      return;
+    }
+    try {
+      sites
+          .client()
+          .callWithin(
+              REPORT_LIMIT, TransferApi.REPORT_MISMATCH.of(image), new MismatchReport(snapshot));
+    } catch (RestFailure e) {
+      // Ignore "not found": a repair may have replaced the snapshot meanwhile.
+      if (!e.isNotFound()) {
+        throw e;
+      }
+    }
+    reportedAtNanos.put(snapshot, System.nanoTime());
+  }
+
+  private DownloadJson answer(SnapshotId snapshot) {
+    return Objects.requireNonNull(answers.get(snapshot));
+  }
+}

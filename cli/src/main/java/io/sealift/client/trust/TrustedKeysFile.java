@@ -1,0 +1,129 @@
+package io.sealift.client.trust;
+
+import io.sealift.client.ImageNames;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.release.NewerFormatDetector;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.SignatureJson;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
+import io.sealift.security.publisher.PublisherKey;
+import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.publisher.PublisherStatement;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The public keys of the publishers that a user trusts. They come only from a local file, so
+ * nothing in the cluster can change them.
+ *
+ * @param keys at least one
+ */
+public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
+  private static final int MAX_BYTES = 256 << 10;
+
+  /**
+   * Reads {@code .pub} lines, or those of a file of allowed signers. Refuses the whole file if one
+   * line is neither, because a user would not notice a key that is left out.
+   *
+   * @throws CommandFailure with {@code USAGE} if the file is missing, or is no list of public keys
+   */
+  public static TrustedKeysFile read(Path path) throws IOException, CommandFailure {
+    if (Files.notExists(path) || Files.isDirectory(path)) {
+      throw CommandFailure.usage("--trust: %s: %s".formatted(path, Directories.whyNoFile(path)));
+    }
+    byte[] bytes;
+    try (InputStream in = SymlinkSafeFile.newInputStream(path)) {
+      bytes = in.readNBytes(MAX_BYTES + 1);
+    }
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    if (text.contains("PRIVATE KEY-----")) {
+      throw CommandFailure.usage(
+          "--trust: %1$s is a private key; give the public one, %1$s.pub".formatted(path));
+    }
+    List<PublisherKey> keys = new ArrayList<>();
+    List<String> lines =
+        bytes.length > MAX_BYTES ? List.of() : text.lines().map(String::strip).toList();
+    for (int i = 0; i < lines.size(); i++) {
+      try {
+        if (!lines.get(i).isEmpty() && !lines.get(i).startsWith("#")) {
+          keys.add(PublisherKey.parse(lines.get(i)));
+        }
+      } catch (IllegalArgumentException e) {
+        throw CommandFailure.usage(
+            "--trust: line %d of %s %s".formatted(i + 1, path, e.getMessage()), e);
+      }
+    }
+    if (keys.isEmpty()) {
+      throw CommandFailure.usage(
+          "--trust: %s is not a list of public SSH keys, as id_ed25519.pub is".formatted(path));
+    }
+    return new TrustedKeysFile(path, List.copyOf(keys));
+  }
+
+  /**
+   * Refuses an image unless one of the keys has signed its name, number, digest and boot facts.
+   * Readers then check the bytes against that digest.
+   *
+   * @param typed the image name that the user typed; checked because the cluster could substitute
+   *     another signed image
+   * @return the signer's name, or else the key's fingerprint
+   * @throws UntrustedImageException if the image is not the named one, or no trusted key has signed
+   *     it
+   */
+  public String require(String typed, ImageJson image) throws UntrustedImageException {
+    String version = ImageNames.version(image);
+    if (ImageName.parse(typed).filter(name -> names(name, image)).isEmpty()) {
+      throw new UntrustedImageException(
+          "--trust: the cluster says that \"%s\" is %s; a signature is for a name, so give the name"
+              .formatted(typed, version));
+    }
+    List<SignatureJson> given = image.signatures().orElse(List.of());
+    List<String> signers =
+        PublisherStatement.of(image).stream()
+            .flatMap(
+                statement ->
+                    given.stream()
+                        .flatMap(
+                            each ->
+                                PublisherSignature.ifValid(statement, each.signature()).stream()))
+            .map(PublisherSignature::signer)
+            .toList();
+    Optional<PublisherKey> trusted =
+        keys.stream().filter(key -> signers.contains(key.fingerprint())).findFirst();
+    if (trusted.isPresent()) {
+      return trusted.get().name().orElse(trusted.get().fingerprint());
+    }
+    List<NewerReleaseException> later =
+        given.stream()
+            .flatMap(each -> NewerFormatDetector.of(each.text(), "sealift/1/").stream())
+            .toList();
+    if (!later.isEmpty() && signers.size() + later.size() == given.size()) {
+      throw new UntrustedImageException(
+          "--trust: cannot check %s, because its signature %s"
+              .formatted(version, later.get(0).getMessage()));
+    }
+    String found =
+        signers.size() < given.size()
+            ? "it has a signature that does not fit it, so the cluster may be compromised"
+            : signers.isEmpty()
+                ? "it is unsigned"
+                : "it is signed only by " + String.join(", ", signers);
+    throw new UntrustedImageException(
+        "no key in %s has signed %s: %s".formatted(path, version, found));
+  }
+
+  private static boolean names(ImageName name, ImageJson image) {
+    return name.name().equals(image.name())
+        && name.account().orElse(image.owner().value()).equals(image.owner().value())
+        && name.version().orElse("latest").matches("latest|0*" + image.version());
+  }
+}

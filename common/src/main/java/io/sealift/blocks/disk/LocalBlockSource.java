@@ -1,0 +1,26 @@
+package io.sealift.blocks.disk;
+
+import io.sealift.model.FailureException;
+
+/**
+ * Blocks that a receiver may have already. They are not trusted, so the receiver checks each block
+ * against its hash.
+ */
+public interface LocalBlockSource {
+  /**
+   * Returns the wanted blocks that may already exist locally, at the same disk offset.
+   *
+   * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  BlockSet candidates(BlockHashes wanted) throws FailureException;
+
+  /**
+   * Reads the {@linkplain BlockCompression frame} of a block that {@link #candidates} has returned.
+   * Returns its length, or 0 if it cannot be read.
+   *
+   * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  int readFrame(int segment, int block, byte[] into) throws FailureException;
+}

@@ -1,0 +1,81 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.protocol.message.TransferMode;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures how fast the blocks of one job arrive, and decides whether to send a patch. A patch
+ * saves time if the link is slower than encoding and applying it. Safe for use by many threads.
+ */
+public final class LinkSpeedEstimator {
+  /**
+   * The link speed from which whole blocks are sent instead of a patch, in bytes per second and
+   * connection. One CPU core decrypts, compresses and encrypts about four times as fast.
+   */
+  public static final long FAST = 32_000_000;
+
+  /** Shorter measurements are ignored, because processor load dominates them. */
+  private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /**
+   * After this time, a fast link is measured again. A slow link is not, because measuring requires
+   * sending whole blocks instead of a patch.
+   */
+  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private record Measured(boolean isSlow, long atNanos) {}
+
+  private volatile Optional<Measured> measured = Optional.empty();
+
+  /**
+   * Chooses between a patch and whole blocks for one transfer over this link.
+   *
+   * @param transfer the mode that the user chose
+   * @param maxBytesPerSecond its rate limit, or {@link Long#MAX_VALUE}
+   */
+  public SendMode sendMode(TransferMode transfer, long maxBytesPerSecond) {
+    if (transfer != TransferMode.AUTO) {
+      return transfer == TransferMode.COMPACT ? SendMode.PATCH : SendMode.UNCHANGED;
+    }
+    if (maxBytesPerSecond < FAST) {
+      return SendMode.PATCH;
+    }
+    return measured
+        .filter(last -> last.isSlow() || System.nanoTime() - last.atNanos() < KEPT_NANOS)
+        .map(last -> last.isSlow() ? SendMode.PATCH : SendMode.UNCHANGED)
+        .orElse(SendMode.UNKNOWN);
+  }
+
+  void measured(boolean isSlow) {
+    measured = Optional.of(new Measured(isSlow, System.nanoTime()));
+  }
+
+  /**
+   * A throughput measurement over some received blocks.
+   *
+   * @param bytes their length on the link
+   * @param nanos the sum of the times from the first byte of a block to its last one
+   */
+  public record Sample(long bytes, long nanos) {
+    public static final Sample NONE = new Sample(0, 0);
+
+    boolean isSlow() {
+      return nanos > MIN_NANOS && nanos > bytes * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
+    }
+
+    public Sample plus(Sample other) {
+      return new Sample(bytes + other.bytes, nanos + other.nanos);
+    }
+  }
+
+  /** How blocks cross a link. */
+  public enum SendMode {
+    /** Blocks are sent whole, in the form in which the sender stores them. */
+    UNCHANGED,
+    /** Blocks are sent as a patch against an older version. */
+    PATCH,
+    /** Not decided yet: the receiver must first measure the link with some whole blocks. */
+    UNKNOWN
+  }
+}

@@ -1,4 +1,0 @@
-package io.sealift.model;
-
-/** Names one agent in the whole cluster: two regions may have agents of the same id. */
-public record AgentName(RegionId region, AgentId agentId) {}

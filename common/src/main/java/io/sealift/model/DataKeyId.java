@@ -1,0 +1,23 @@
+package io.sealift.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+
+/**
+ * Names the data key of a snapshot, so that two attempts to prepare one snapshot can be told apart.
+ * The id is part of the authenticated data of every block. Form: {@code c-} and up to 32 lower-case
+ * letters or digits.
+ */
+public record DataKeyId(@JsonValue String value) implements ComparableId<DataKeyId> {
+  public static final String PREFIX = "c-";
+
+  @JsonCreator
+  public DataKeyId {
+    IdFormat.requirePrefixed("seal id", PREFIX, value);
+  }
+
+  @Override
+  public String toString() {
+    return value;
+  }
+}

@@ -1,0 +1,100 @@
+package io.sealift.net.http;
+
+import io.sealift.net.dial.DialedConnection;
+import io.sealift.net.dial.Dialer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
+import okhttp3.ConnectionPool;
+import okhttp3.ConnectionSpec;
+import okhttp3.Dns;
+import okhttp3.OkHttpClient;
+
+/**
+ * Makes OkHttp use the connections of a {@link Dialer}, because in OkHttp's own Happy Eyeballs an
+ * address is chosen before TLS has verified the server. The dialer does the name lookup, the
+ * proxy's tunnel and TLS. So OkHttp sees only plain HTTP, and all its URLs begin with {@code
+ * http://}.
+ */
+final class DialerSocketFactory extends SocketFactory {
+  private static final InetAddress NEVER_DIALED = InetAddress.getLoopbackAddress();
+
+  /** Makes OkHttp put the whole URL into the request line, as a forwarding proxy expects. */
+  private static final Proxy FORWARDER =
+      new Proxy(Proxy.Type.HTTP, new InetSocketAddress(NEVER_DIALED, 1));
+
+  private static final OkHttpClient SHARED =
+      new OkHttpClient.Builder()
+          // Close idle connections after 5 s, before a NAT router can silently drop them.
+          .connectionPool(new ConnectionPool(64, 5, TimeUnit.SECONDS))
+          .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
+          .proxy(Proxy.NO_PROXY)
+          .fastFallback(false)
+          .followRedirects(false)
+          .retryOnConnectionFailure(false)
+          .readTimeout(Duration.ZERO)
+          .writeTimeout(Duration.ZERO)
+          .build();
+
+  /** A step that waits for the network. */
+  interface Blocking<T> {
+    T run() throws IOException;
+  }
+
+  /**
+   * A dummy DNS resolver that partitions the connection pool by key: OkHttp shares a connection
+   * only between clients with equal resolvers.
+   */
+  private record PoolPartition(Object key) implements Dns {
+    @Override
+    public List<InetAddress> lookup(String host) {
+      return List.of(NEVER_DIALED);
+    }
+  }
+
+  private final Blocking<DialedConnection> dial;
+
+  private DialerSocketFactory(Blocking<DialedConnection> dial) {
+    this.dial = dial;
+  }
+
+  /** Returns a client that runs {@code dial} if the target has no idle connection. */
+  static OkHttpClient.Builder client(HttpTarget target, Blocking<DialedConnection> dial) {
+    return SHARED
+        .newBuilder()
+        .dns(new PoolPartition(target.poolKey()))
+        .proxy(target.forwarder().isPresent() ? FORWARDER : Proxy.NO_PROXY)
+        .socketFactory(new DialerSocketFactory(dial));
+  }
+
+  @Override
+  public Socket createSocket() throws IOException {
+    return new OkHttpSocketAdapter(dial.run());
+  }
+
+  @Override
+  public Socket createSocket(String host, int port) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Socket createSocket(String host, int port, InetAddress own, int ownPort) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port, InetAddress own, int ownPort) {
+    throw new UnsupportedOperationException();
+  }
+}

@@ -1,0 +1,117 @@
+package io.sealift.net.http;
+
+import io.sealift.net.dial.DialedConnection;
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.SocketImpl;
+
+/**
+ * Presents an open connection to OkHttp as a new socket, and watches the bytes that OkHttp reads.
+ * One request uses it at a time, but any thread may close it.
+ */
+final class OkHttpSocketAdapter extends Socket {
+  /**
+   * The most bytes that OkHttp may read without delivering body data. It buffers a chunk's size
+   * line without a limit, so a server could otherwise exhaust the memory.
+   */
+  private static final int MAX_FRAMING_BYTES = 256 << 10;
+
+  final DialedConnection dialed;
+  private int requests;
+  private long framingBytes;
+  private boolean hasResponse;
+  private boolean hasEnded;
+
+  OkHttpSocketAdapter(DialedConnection dialed) throws SocketException {
+    super((SocketImpl) null);
+    this.dialed = dialed;
+  }
+
+  void startRequest() {
+    requests++;
+    hasResponse = false;
+    resetFramingLimit();
+  }
+
+  /**
+   * Resets the count of bytes read without body data. Call it whenever OkHttp delivers body bytes.
+   */
+  void resetFramingLimit() {
+    framingBytes = 0;
+  }
+
+  /** Whether this connection was idle before, and no byte of the response has arrived. */
+  boolean mayBeStale() {
+    return requests > 1 && !hasResponse;
+  }
+
+  boolean hasInput() throws IOException {
+    return !isClosed() && dialed.socket().getInputStream().available() > 0;
+  }
+
+  /** Replaces the errors of OkHttp's parser, because they quote the server's untrusted text. */
+  IOException explain(Exception failure) {
+    if (hasEnded) {
+      return hasResponse ? new EOFException("its answer ended early") : new NoResponseException();
+    }
+    // The stream has not ended, so an EOFException means that a line was too long.
+    return failure instanceof IOException other
+            && !(other instanceof ProtocolException
+                || other instanceof EOFException
+                || other.getCause() instanceof EOFException)
+        ? other
+        : new IOException("the answer is malformed");
+  }
+
+  @Override
+  public InputStream getInputStream() throws IOException {
+    return new FilterInputStream(dialed.socket().getInputStream()) {
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        if (framingBytes > MAX_FRAMING_BYTES) {
+          throw new ProtocolException();
+        }
+        int count = in.read(into, offset, length);
+        hasEnded = count < 0;
+        hasResponse |= count > 0;
+        framingBytes += count;
+        return count;
+      }
+    };
+  }
+
+  @Override
+  public OutputStream getOutputStream() throws IOException {
+    return dialed.socket().getOutputStream();
+  }
+
+  @Override
+  public void connect(SocketAddress ignored, int timeoutMillis) {}
+
+  @Override
+  public synchronized int getSoTimeout() throws SocketException {
+    return dialed.socket().getSoTimeout();
+  }
+
+  @Override
+  public synchronized void setSoTimeout(int millis) throws SocketException {
+    dialed.socket().setSoTimeout(millis);
+  }
+
+  @Override
+  public boolean isClosed() {
+    return !dialed.channel().isOpen();
+  }
+
+  @Override
+  public synchronized void close() {
+    dialed.close();
+  }
+}

@@ -1,0 +1,55 @@
+package io.sealift.net.http;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.net.dial.AgentDialers;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.security.tls.LeafCertificateTrust;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * A cache of TLS clients for agents' control ports. Each client trusts only one agent's
+ * certificate. Restarted agents have new certificates, so rarely used clients are removed. Safe for
+ * use by many threads.
+ */
+public final class PinnedTlsClientCache {
+
+  private static final int MAX_CLIENTS = 64;
+
+  private final KeyManager[] own;
+  private final Cache<String, SSLSocketFactory> clients =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CLIENTS).build();
+
+  /**
+   * Creates clients that present this certificate.
+   *
+   * @param own presents this side's certificate, if it has one
+   */
+  public PinnedTlsClientCache(KeyManager... own) {
+    this.own = own.clone();
+  }
+
+  /** Prepares a request to the agent's control port, which must show the registered certificate. */
+  public HttpCall request(
+      AgentRegistered agent,
+      String method,
+      String path,
+      Map<String, String> headers,
+      Duration timeout) {
+    SSLSocketFactory trust =
+        clients.get(
+            agent.certificateSha256(),
+            sha256 -> LeafCertificateTrust.pinned(sha256, own).getSocketFactory());
+    return new HttpCall(
+        method,
+        URI.create("https://" + agent.controlEndpoint() + path),
+        ReleaseHeader.addedTo(headers),
+        new HttpTarget(AgentDialers.of(agent).control(), trust),
+        timeout);
+  }
+}

@@ -1,0 +1,35 @@
+package io.sealift.net.kafka;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** The base of Kafka record handlers that need to know how long ago each record was written. */
+public abstract class AgeAwareRecordHandler implements RecordHandler {
+  private final RecordAge age;
+
+  /** Takes this machine's wall clock, which is compared with the timestamps of old records. */
+  protected AgeAwareRecordHandler(InstantSource clock) {
+    this.age = new RecordAge(clock);
+  }
+
+  protected final Duration ageOf(ConsumerRecord<?, ?> record) {
+    return age.of(record);
+  }
+
+  protected final boolean isNew(ConsumerRecord<?, ?> record) {
+    return age.isNew(record);
+  }
+
+  @Override
+  public final void readingFrom(Map<TopicPartition, Long> ends) {
+    age.readingFrom(ends);
+  }
+
+  @Override
+  public final void recordsLost(String topic) {
+    age.recreated(topic);
+  }
+}

@@ -1,0 +1,50 @@
+package io.sealift.net.kafka;
+
+import java.io.IOException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
+import org.apache.kafka.clients.admin.SupportedVersionRange;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses brokers that are too old. They would create some topics, and then fail on a setting. */
+public final class KafkaVersionCheck {
+  /** The first release with the topic setting {@code max.decompressed.message.bytes}. */
+  public static final String NEEDED = "4.4";
+
+  /**
+   * The lowest {@code metadata.version} level that a broker must support: 4.4-IV0. It is checked
+   * instead of the release number, which brokers do not report.
+   */
+  private static final int NEEDED_LEVEL = 31;
+
+  private KafkaVersionCheck() {}
+
+  /**
+   * Checks that every broker runs Kafka {@link #NEEDED} or newer.
+   *
+   * @throws IOException with one line, if a broker is too old or Kafka does not answer
+   */
+  public static void require(KafkaSettings kafka) throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      require(admin);
+    } catch (KafkaException e) {
+      throw ClusterProvisioner.notPrepared(e);
+    }
+  }
+
+  static void require(Admin admin) throws InterruptedException {
+    for (Node broker : AdminFutures.await(admin.describeCluster().nodes())) {
+      var answer = admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker.id()));
+      @Nullable SupportedVersionRange levels =
+          AdminFutures.await(answer.featureMetadata()).supportedFeatures().get("metadata.version");
+      if (levels == null || levels.maxVersion() < NEEDED_LEVEL) {
+        throw new UnsupportedVersionException(
+            "the broker at %s:%d is too old; upgrade it to Kafka %s or newer"
+                .formatted(broker.host(), broker.port(), NEEDED));
+      }
+    }
+  }
+}

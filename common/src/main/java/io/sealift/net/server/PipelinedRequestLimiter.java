@@ -1,0 +1,55 @@
+package io.sealift.net.server;
+
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.util.ReferenceCountUtil;
+
+/**
+ * Closes an anonymous connection that sends requests faster than it reads the responses, because
+ * Vert.x keeps both in memory. A connection has two instances: one sees the raw bytes, because TLS
+ * messages can also demand responses, and one sees HTTP messages. Confined to its connection's
+ * event loop.
+ */
+final class PipelinedRequestLimiter extends ChannelDuplexHandler {
+  private static final int MAX_WAITING_REQUESTS = 64;
+
+  private int waiting;
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (message instanceof HttpRequest) {
+      waiting++;
+    }
+    boolean isUnread = !(message instanceof HttpContent) && !context.channel().isWritable();
+    if (cutIf(isUnread || waiting > MAX_WAITING_REQUESTS, context)) {
+      ReferenceCountUtil.release(message);
+    } else {
+      context.fireChannelRead(message);
+    }
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    if (message instanceof HttpResponse response
+        && response.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
+      waiting--;
+    }
+    var unused = context.write(message, promise);
+    cutIf(waiting > 0 && !context.channel().isWritable(), context);
+  }
+
+  private static boolean cutIf(boolean isBehind, ChannelHandlerContext context) {
+    ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(context.channel());
+    if (isBehind && place.isAnonymous()) {
+      place.abort();
+    }
+    // Drop all input once the connection is cut. The event loop closes it later, and would parse up
+    // to 1 MiB of requests until then.
+    return place.isCut();
+  }
+}

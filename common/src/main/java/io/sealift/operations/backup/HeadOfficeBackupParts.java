@@ -1,0 +1,75 @@
+package io.sealift.operations.backup;
+
+import com.github.luben.zstd.ZstdInputStream;
+import com.github.luben.zstd.ZstdOutputStream;
+import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.protocol.message.StrictJson;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The first section of the head office's backup, which holds named groups of files. The records of
+ * the journal follow it, and both are compressed together.
+ *
+ * @param parts by name
+ */
+public record HeadOfficeBackupParts(Map<String, BackupContents> parts) {
+  private static final int LEVEL = 6;
+
+  /**
+   * A zstd window of 16 MiB, because the images of a version repeat the same sketch, often far
+   * apart in the journal.
+   */
+  private static final int WINDOW_LOG = 24;
+
+  public HeadOfficeBackupParts {
+    parts = Collections.unmodifiableMap(new TreeMap<>(parts));
+  }
+
+  /** Writes the parts and the journal, and closes the stream. */
+  public void writeTo(OutputStream plain, SealedBackup.Content journal) throws IOException {
+    try (var zstd = new ZstdOutputStream(plain, LEVEL);
+        var output = new DataOutputStream(new BufferedOutputStream(zstd.setLong(WINDOW_LOG)))) {
+      byte[] json = StrictJson.bytes(this);
+      output.writeInt(json.length);
+      output.write(json);
+      journal.writeTo(output);
+    }
+  }
+
+  /**
+   * Decrypts and decompresses a backup of the head office, for {@link #readFrom}.
+   *
+   * @throws IOException if the backup has another recovery key or signer, or needs a newer release
+   */
+  public static InputStream open(SealedBackup backup, RecoveryKey key) throws IOException {
+    return new BufferedInputStream(
+        new ZstdInputStream(backup.open(key, key.publicHalf().headOffice())));
+  }
+
+  /** Reads the parts, and leaves the stream at the start of the journal. */
+  public static HeadOfficeBackupParts readFrom(InputStream input) throws IOException {
+    return ForwardCompatibleJson.read(
+        input.readNBytes(new DataInputStream(input).readInt()), HeadOfficeBackupParts.class);
+  }
+
+  /**
+   * Decrypts a backup of the head office, and returns its groups of files. Reads the backup to its
+   * end, so that damage is found before anything is restored.
+   */
+  public static HeadOfficeBackupParts of(SealedBackup backup, RecoveryKey key) throws IOException {
+    try (InputStream input = open(backup, key)) {
+      HeadOfficeBackupParts parts = readFrom(input);
+      input.transferTo(OutputStream.nullOutputStream());
+      return parts;
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyRingId;
+import java.util.List;
+
+/**
+ * The differences between a key ring and the journal. Each list has a limit, and later reports name
+ * the rest.
+ *
+ * @param missing the keys that lack versions in the ring
+ * @param destroyed the keys that the ring destroyed after their waiting period
+ * @param newer the region's own keys, the keys that the ring has in a newer form, and those that
+ *     only the ring and the store know
+ */
+public record KeyRingDifferences(
+    KeyRingId ringId, List<MissingKey> missing, List<KeyId> destroyed, List<KeyDescription> newer) {
+  private static final int MAX_IDS = 2_000;
+  private static final int MAX_DESCRIPTIONS = 20;
+
+  public KeyRingDifferences {
+    missing = missing.stream().limit(MAX_IDS).toList();
+    destroyed = destroyed.stream().limit(MAX_IDS).toList();
+    newer = newer.stream().limit(MAX_DESCRIPTIONS).toList();
+  }
+
+  /** The versions of a key that a ring lacks, counted from 1. */
+  public record MissingKey(KeyId keyId, List<Integer> versions) {
+    public MissingKey {
+      versions = versions.stream().limit(KeyRotation.MAX_VERSIONS).toList();
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.RegionId;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Whether an agent reaches both ports of an agent in another region.
+ *
+ * @param source the other region
+ * @param certificateSha256 names the agent that was tried, until it restarts
+ * @param address the port that is closed, or else the block port
+ * @param problem absent if both ports answer; at most 200 characters
+ * @param roundTripMicros 0 with a problem
+ * @param bytesPerSecond how fast this agent last received from that region
+ */
+public record LinkProbeResult(
+    RegionId source,
+    String certificateSha256,
+    Endpoint address,
+    Optional<UntrustedText> problem,
+    long roundTripMicros,
+    Optional<Long> bytesPerSecond) {
+  /** The time between two probes of an open link that copies use. */
+  public static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  public LinkProbeResult {
+    problem = problem.map(why -> new UntrustedText(TextSanitizer.of(why.text(), 200)));
+    certificateSha256 = "%.64s".formatted(certificateSha256);
+  }
+
+  public LinkProbeResult with(Optional<Long> rate) {
+    return new LinkProbeResult(source, certificateSha256, address, problem, roundTripMicros, rate);
+  }
+}

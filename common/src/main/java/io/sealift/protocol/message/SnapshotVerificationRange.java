@@ -1,0 +1,39 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.CopyJobId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+
+/**
+ * The manifest of a snapshot and a range of its segments, to be checked for damage.
+ *
+ * @param manifestDigest SHA-256 of the manifest file, from the journal
+ * @param digest the bytes that the snapshot must have
+ * @param endSegment the first segment after the range
+ */
+public record SnapshotVerificationRange(
+    SnapshotId snapshotId,
+    String manifestDigest,
+    DiskDigest digest,
+    int firstSegment,
+    int endSegment) {
+  /**
+   * The placeholder job id for the tasks of a scrub, which belong to no job. These tasks do not
+   * occupy a slot of the agent.
+   */
+  public static final CopyJobId SCRUB = new CopyJobId("j-scrub");
+
+  public static SnapshotVerificationRange of(CommittedSnapshot snapshot, DiskDigest digest) {
+    return of(snapshot, digest, 0, snapshot.segments().length());
+  }
+
+  public static SnapshotVerificationRange of(
+      CommittedSnapshot snapshot, DiskDigest digest, int firstSegment, int endSegment) {
+    return new SnapshotVerificationRange(
+        snapshot.snapshotId(), snapshot.manifestDigest(), digest, firstSegment, endSegment);
+  }
+
+  public boolean covers(int segment) {
+    return segment >= firstSegment && segment < endSegment;
+  }
+}

@@ -1,0 +1,56 @@
+package io.sealift.security.publisher;
+
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+
+/**
+ * Reads and writes the length-prefixed fields of SSH (RFC 4251, section 5). Confined to one thread.
+ */
+final class SshWireFormat {
+  private final ByteBuffer bytes;
+
+  SshWireFormat(byte[] bytes) {
+    this.bytes = ByteBuffer.wrap(bytes);
+  }
+
+  /** Concatenates the fields, each with its length as a prefix. */
+  static byte[] join(byte[]... fields) {
+    ByteBuffer all =
+        ByteBuffer.allocate(
+            Stream.of(fields).mapToInt(field -> Integer.BYTES + field.length).sum());
+    Stream.of(fields).forEach(field -> all.putInt(field.length).put(field));
+    return all.array();
+  }
+
+  /** Reads bytes that have no length before them. */
+  byte[] take(int length) {
+    require(length >= 0 && length <= bytes.remaining());
+    byte[] taken = new byte[length];
+    bytes.get(taken);
+    return taken;
+  }
+
+  byte[] next() {
+    return take(ByteBuffer.wrap(take(Integer.BYTES)).getInt());
+  }
+
+  String nextText() {
+    return new String(next(), StandardCharsets.US_ASCII);
+  }
+
+  BigInteger nextNumber() {
+    return new BigInteger(1, next());
+  }
+
+  void requireEnd() {
+    require(!bytes.hasRemaining());
+  }
+
+  static void require(boolean isWellFormed) {
+    if (!isWellFormed) {
+      throw new IllegalArgumentException("is not in the format of OpenSSH");
+    }
+  }
+}

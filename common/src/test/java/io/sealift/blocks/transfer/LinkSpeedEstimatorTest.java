@@ -1,0 +1,41 @@
+package io.sealift.blocks.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.transfer.LinkSpeedEstimator.SendMode;
+import io.sealift.protocol.message.TransferMode;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LinkSpeedEstimatorTest {
+  private static final int BLOCK = 512 << 10;
+
+  private final LinkSpeedEstimator link = new LinkSpeedEstimator();
+
+  @ParameterizedTest
+  @CsvSource({"AUTO, PATCH", "PLAIN, UNCHANGED", "COMPACT, PATCH", "FULL, UNCHANGED"})
+  void aSlowLinkIsUsedAsTheUserWishes(TransferMode transfer, SendMode way) {
+    link.measured(new LinkSpeedEstimator.Sample(BLOCK, Duration.ofMillis(125).toNanos()).isSlow());
+
+    assertThat(link.sendMode(transfer, Long.MAX_VALUE)).isEqualTo(way);
+  }
+
+  @Test
+  void aShortDelayMakesNoLinkSlow() {
+    link.measured(
+        new LinkSpeedEstimator.Sample(PageHasher.BYTES, Duration.ofMillis(9).toNanos()).isSlow());
+
+    assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.UNCHANGED);
+  }
+
+  @Test
+  void aNewLinkIsMeasuredUnlessItsRateLimitIsLow() {
+    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeedEstimator.FAST))
+        .isEqualTo(SendMode.UNKNOWN);
+    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeedEstimator.FAST - 1))
+        .isEqualTo(SendMode.PATCH);
+  }
+}

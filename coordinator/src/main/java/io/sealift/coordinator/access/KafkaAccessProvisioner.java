@@ -1,0 +1,45 @@
+package io.sealift.coordinator.access;
+
+import io.sealift.coordinator.state.Region;
+import io.sealift.model.AccountId;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Manages the Kafka topics and ACLs of regions and producers. Calls are idempotent. Thread-safe.
+ */
+public interface KafkaAccessProvisioner {
+  /**
+   * Returns the lowest {@link Region#generation} for a region that is added or gets a new machine
+   * now. That number is part of the region's Kafka user name, so a new number locks out old
+   * certificates.
+   */
+  int lowestGeneration();
+
+  /**
+   * Creates a region's topics and ACLs, before the region is written to the journal. Fails with a
+   * {@code RefusedException}: {@code CONFLICT} if the coordinator may not create topics, or {@code
+   * UNAVAILABLE} if Kafka fails.
+   */
+  CompletionStage<Void> create(Region region);
+
+  /**
+   * Updates Kafka's ACLs to match the journal now. New regions and producers gain access; replaced
+   * machines and disabled access keys lose it.
+   */
+  CompletionStage<Void> updateAccess();
+
+  /**
+   * Deletes a region's ACLs and topics, after its removal was written to the journal.
+   *
+   * @return the command that an operator must run, if the coordinator has no right to do this
+   */
+  CompletionStage<Optional<String>> delete(Region region);
+
+  /**
+   * Creates the Kafka topic for an account's events. Call this before the account's first producer
+   * key is saved, because the engine writes to the topic from then on. Refuses with {@code
+   * CONFLICT} if the coordinator may not change ACLs, or with {@code UNAVAILABLE} if Kafka fails.
+   */
+  CompletionStage<Void> createTopic(AccountId account);
+}

@@ -1,0 +1,89 @@
+package io.sealift.coordinator.account;
+
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.KeyPermission;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The authenticated caller.
+ *
+ * @param role the account's role. An access key with the {@code pull} scope is only a viewer; one
+ *     with another scope is at most an operator
+ * @param accessKeyId the key that signed the request, or that its token or session belongs to
+ * @param hasSigned false for a token or a session
+ */
+public record CallerIdentity(
+    AccountId account,
+    AccountRole role,
+    String accessKeyId,
+    boolean hasSigned,
+    Optional<AccessScope> scope,
+    Optional<Instant> expiresAt) {
+  /** The caller of endpoints that need no authentication. */
+  public static final CallerIdentity NOBODY =
+      new CallerIdentity(
+          new AccountId("nobody"),
+          AccountRole.VIEWER,
+          "",
+          false,
+          Optional.empty(),
+          Optional.empty());
+
+  static CallerIdentity of(Account account, Account.StoredAccessKey key) {
+    AccountRole role =
+        key.scope()
+            .map(
+                scope ->
+                    scope.allow() != KeyPermission.PULL && account.role() != AccountRole.VIEWER
+                        ? AccountRole.OPERATOR
+                        : AccountRole.VIEWER)
+            .orElse(account.role());
+    return new CallerIdentity(
+        account.accountId(), role, key.id(), true, key.scope(), key.expiresAt());
+  }
+
+  CallerIdentity unsigned() {
+    return new CallerIdentity(account, role, accessKeyId, false, scope, expiresAt);
+  }
+
+  public boolean mayChange() {
+    return role != AccountRole.VIEWER;
+  }
+
+  public boolean onlySeeds() {
+    return scope.filter(AccessScope::onlySeeds).isPresent();
+  }
+
+  public boolean hasExpired(Instant now) {
+    return expiresAt.filter(end -> !now.isBefore(end)).isPresent();
+  }
+
+  /** Returns {@code wanted}, capped at the time left until the caller's access key expires. */
+  public Duration limit(Duration wanted, Instant now) {
+    return expiresAt
+        .map(end -> Duration.between(now, end))
+        .filter(left -> left.compareTo(wanted) < 0)
+        .orElse(wanted);
+  }
+
+  /** Whether the scope, if there is one, includes this image. */
+  public boolean covers(Image image) {
+    return scope.isEmpty() || scope.get().covers(account, image);
+  }
+
+  public boolean covers(ImageNameId nameId) {
+    return scope.isEmpty() || scope.get().covers(account, nameId);
+  }
+
+  public boolean covers(RegionId region) {
+    return scope.isEmpty() || scope.get().covers(region);
+  }
+}

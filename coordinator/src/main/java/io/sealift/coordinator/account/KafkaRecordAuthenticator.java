@@ -1,0 +1,111 @@
+package io.sealift.coordinator.account;
+
+import io.sealift.coordinator.account.CredentialLookup.Credential;
+import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CancelRequest;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.PartiallyParsedRequest;
+import io.sealift.security.signature.RecordSignature;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks the signatures of records on {@code sealift.copy-requests}. A record may wait up to a day
+ * for an engine. There is no replay check here, because a request token never creates two jobs.
+ * Safe for use by many threads, if each thread passes its own state.
+ */
+public final class KafkaRecordAuthenticator implements RequestAuthenticator {
+  /** The largest accepted age of a record. */
+  public static final Duration MAX_AGE = Duration.ofDays(1);
+
+  private static final Duration MAX_AHEAD = Duration.ofMinutes(15);
+
+  private final CredentialLookup credentials;
+  private final String topic;
+  private final AccessKeyUseTracker lastUses;
+
+  public KafkaRecordAuthenticator(SecretSealer sealer, String topic, AccessKeyUseTracker lastUses) {
+    this.lastUses = lastUses;
+    this.credentials = new CredentialLookup(sealer);
+    this.topic = topic;
+  }
+
+  /**
+   * Verifies the signature of a Kafka request, and returns the sender's account. Read-only accounts
+   * are refused, because every such request changes something.
+   */
+  @Override
+  public AccountId authenticate(
+      ClusterState state, Map<String, String> headers, byte[] value, Instant now)
+      throws MessageFormatException {
+    String accessKeyId = required(headers, RecordSignature.ACCESS_KEY_ID);
+    String date = required(headers, RecordSignature.DATE);
+    String signature = required(headers, RecordSignature.SIGNATURE);
+    Credential credential = credentials.open(credentials.find(state, accessKeyId));
+    String expected = RecordSignature.sign(credential.secret(), topic, accessKeyId, date, value);
+    if (!RecordSignature.equal(expected, signature) || credential.identity().isEmpty()) {
+      throw new MessageFormatException(
+          RecordSignature.SIGNATURE
+              + ": the access key is unknown or disabled, or the signature is wrong");
+    }
+    CallerIdentity identity = credential.identity().get();
+    lastUses.used(identity, now);
+    try {
+      requireRights(
+          state, identity, PartiallyParsedRequest.cancelIn(value).map(CancelRequest::cancel), now);
+      requireInTime(date, now);
+    } catch (MessageFormatException e) {
+      throw new Denied(identity.account(), e);
+    }
+    return identity.account();
+  }
+
+  /**
+   * Checks that the access key may send this Kafka request. Cancelling a job needs the same
+   * permissions as in the REST API.
+   */
+  private void requireRights(
+      ClusterState state, CallerIdentity identity, Optional<CopyJobId> cancelledJob, Instant now)
+      throws MessageFormatException {
+    try {
+      String action = cancelledJob.isPresent() ? JobApi.CANCEL_JOB.toString() : "kafka:" + topic;
+      Permissions.requireAction(identity, action, now);
+      if (cancelledJob.isPresent() && identity.scope().isPresent()) {
+        Permissions.requireObjects(state, identity, Map.of("jobId", cancelledJob.get().value()));
+      }
+      if (!identity.mayChange()) {
+        throw RefusedException.notPermitted(
+            RecordSignature.ACCESS_KEY_ID, "the account is read-only");
+      }
+    } catch (RefusedException e) {
+      throw new MessageFormatException(e.refusal().message(), e);
+    }
+  }
+
+  private static String required(Map<String, String> headers, String name)
+      throws MessageFormatException {
+    String value = headers.getOrDefault(name, "");
+    if (value.isEmpty()) {
+      throw new MessageFormatException(name + ": the record header is missing");
+    }
+    return value;
+  }
+
+  private static void requireInTime(String text, Instant now) throws MessageFormatException {
+    Instant date =
+        SignatureDate.parse(text)
+            .orElseThrow(
+                () -> new MessageFormatException(RecordSignature.DATE + ": " + SignatureDate.FORM));
+    if (date.isBefore(now.minus(MAX_AGE)) || date.isAfter(now.plus(MAX_AHEAD))) {
+      throw new MessageFormatException(
+          RecordSignature.DATE + ": must be within the last day by this server's clock");
+    }
+  }
+}

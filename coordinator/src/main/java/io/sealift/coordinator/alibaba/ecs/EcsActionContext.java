@@ -1,0 +1,152 @@
+package io.sealift.coordinator.alibaba.ecs;
+
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
+import io.sealift.coordinator.alibaba.rpc.RpcException;
+import io.sealift.coordinator.alibaba.rpc.RpcParameters;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.query.ClusterStateReplica;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.IdSource;
+import io.sealift.model.RegionId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The dependencies and helper methods that the handlers of the Alibaba Cloud ECS API share. */
+public record EcsActionContext(
+    ClusterStateReplica view,
+    ProgressAggregator progress,
+    LiveAgents agents,
+    CatalogPolicy policy,
+    IdSource ids) {
+  private static final int MAX_TAGS = 20;
+  private static final String NO_OSS =
+      "ImportImage and ExportImage are not supported, because Sealift has no OSS. Use the commands"
+          + " \"sealift image import\" and \"sealift image export\".";
+
+  public void addTo(RpcActionRegistry all) {
+    RpcActionRegistrar actions = new RpcActionRegistrar(all, AlibabaProduct.ECS);
+    new RegionActions(this).addTo(actions);
+
+    new DescribeImageActions(this).addTo(actions);
+    new CreateImageAction(this).addTo(actions);
+    new ImageActions(this).addTo(actions);
+    new SnapshotActions(this).addTo(actions);
+    new TagActions(this).addTo(actions);
+    all.refuse(AlibabaProduct.ECS, "ImportImage", NO_OSS);
+    all.refuse(AlibabaProduct.ECS, "ExportImage", NO_OSS);
+  }
+
+  public <T> T read(Function<ClusterState, T> question) {
+    return view.read(question);
+  }
+
+  /**
+   * Returns the result of a dry run. As in Alibaba Cloud's API, this is an error even if the
+   * request is valid.
+   *
+   * @param check validates the request against the cluster state, and throws if it is invalid
+   */
+  RpcException dryRun(Consumer<ClusterState> check) {
+    view.visit(check);
+    return dryRunPassed();
+  }
+
+  /** Returns the request's idempotency token, or a new one for a request that names none. */
+  public String token(RpcParameters given) {
+    return given.text("ClientToken").orElseGet(() -> "rpc-" + ids.next());
+  }
+
+  TargetCopy target(String jobId) {
+    return view.read(state -> state.targets(state.job(jobId).orElseThrow()).get(0));
+  }
+
+  static RpcException dryRunPassed() {
+    return new RpcException(
+        400, "DryRunOperation", "Request validation has been passed with DryRun flag set.");
+  }
+
+  /**
+   * Returns the region that the request names.
+   *
+   * @throws RpcException with status 404 and {@code InvalidRegionId.NotFound} for an unknown region
+   */
+  public RegionId region(RpcParameters parameters) {
+    return region(parameters, 404);
+  }
+
+  /**
+   * Returns the region that the request names. An unknown region is refused with the HTTP status
+   * {@code status}, which differs between ECS actions.
+   */
+  RegionId region(RpcParameters parameters, int status) {
+    return region(
+        parameters,
+        new RpcException(
+            status, "InvalidRegionId.NotFound", "The specified RegionId does not exist."));
+  }
+
+  /** Returns the region that the request names. Throws {@code unknown} if it does not exist. */
+  RegionId region(RpcParameters parameters, RpcException unknown) {
+    String text = parameters.required("RegionId");
+    return view.regions().stream()
+        .filter(region -> region.value().equals(text))
+        .findFirst()
+        .orElseThrow(() -> unknown);
+  }
+
+  /** Identifies a list, so that page tokens work only for the list that they were created for. */
+  static String listOf(String what, AccountId account, RegionId region) {
+    return String.join("/", what, account.value(), region.value());
+  }
+
+  static Map<String, String> tags(RpcParameters parameters) {
+    return tags(parameters, new RpcException(403, "QuotaExceed.Tags", "The quota of tags is 20."));
+  }
+
+  static Map<String, String> tags(RpcParameters parameters, RpcException tooMany) {
+    Map<String, String> tags = new LinkedHashMap<>();
+    int count = 0;
+    for (RpcParameters tag : parameters.objects("Tag")) {
+      String key = tag.text("Key").or(() -> tag.text("key")).orElse("");
+      String value = tag.text("Value").or(() -> tag.text("value")).orElse("");
+      count++;
+      if (tags.put(key, value) != null) {
+        throw new RpcException(400, "Duplicate.TagKey", "The Tag.N.Key contain duplicate key.");
+      }
+    }
+    if (count > MAX_TAGS) {
+      throw tooMany;
+    }
+    return tags;
+  }
+
+  /** Returns the tags that a search requires. An empty value matches every value. */
+  static Map<String, String> wantedTags(RpcParameters parameters) {
+    Map<String, String> wanted =
+        tags(
+            parameters,
+            new RpcException(400, "InvalidTagCount", "The specified tags are more than 20."));
+    if (wanted.containsKey("")) {
+      throw new RpcException(
+          400, "InvalidTag.Mismatch", "The specified Tag.n.Key and Tag.n.Value are not match.");
+    }
+    return wanted;
+  }
+
+  static boolean hasTags(Map<String, String> tags, Map<String, String> wanted) {
+    return wanted.entrySet().stream()
+        .allMatch(
+            tag ->
+                tag.getValue().isEmpty()
+                    ? tags.containsKey(tag.getKey())
+                    : tag.getValue().equals(tags.get(tag.getKey())));
+  }
+}

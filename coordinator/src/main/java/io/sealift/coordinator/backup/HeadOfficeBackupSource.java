@@ -1,0 +1,87 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
+import io.sealift.model.Generation;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.HeadOfficeBackupParts;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.message.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Collects the content of the head office's backup: its journal, secrets and settings, and the last
+ * backup of each key ring. Agents have encrypted the key ring backups, so a coordinator never sees
+ * their keys.
+ */
+public record HeadOfficeBackupSource(
+    CoordinatorFiles files, JournalTopicClient journal, MachineFiles machine)
+    implements BackupSource {
+  /**
+   * The name of the backup's section with the coordinator's own files, such as {@code secrets.key}.
+   */
+  public static final String PART = "journal";
+
+  public static final String SECRETS = "secrets.key";
+  public static final String ADMINISTRATOR = "administrator.env";
+  public static final String RECOVERY = "recovery.json";
+  public static final String EXTENT = "extent.json";
+
+  /** Supplies further backup parts by name, such as the machine's settings and certificates. */
+  @FunctionalInterface
+  public interface MachineFiles {
+    Map<String, BackupContents> read() throws IOException;
+  }
+
+  @Override
+  public Map<String, BackupContents> parts() throws IOException {
+    Map<String, byte[]> own = new HashMap<>();
+    own.put(SECRETS, Files.readAllBytes(files.secrets()));
+    // Omit checkedAt, so that a check of the recovery key triggers no backup. A restore sets it.
+    PublicRecoveryKeyFile.read(files)
+        .ifPresent(
+            recovery ->
+                own.put(RECOVERY, StrictJson.bytes(recovery.withCheckedAt(Optional.empty()))));
+    if (Files.exists(files.administrator())) {
+      own.put(ADMINISTRATOR, Files.readAllBytes(files.administrator()));
+    }
+    Map<String, BackupContents> parts = new HashMap<>(machine.read());
+    parts.put(PART, new BackupContents(own));
+    return parts;
+  }
+
+  @Override
+  public SealedBackup.Content withJournal(Map<String, BackupContents> parts)
+      throws IOException, InterruptedException {
+    Generation seen = JournalHighWaterMark.open(files.journalMark()).newest();
+    JournalTopicClient.OffsetRange extent =
+        journal
+            .extent()
+            .filter(found -> found.first() == 0)
+            .orElseThrow(() -> new IOException("the journal is missing or has lost records"));
+    BackupContents own = Objects.requireNonNull(parts.get(PART));
+    SecretSealer secrets = SecretSealer.of(files.secrets(), keysIn(own.text(SECRETS)));
+    Map<String, byte[]> withExtent = new HashMap<>(own.files());
+    withExtent.put(EXTENT, StrictJson.bytes(extent));
+    Map<String, BackupContents> all = new HashMap<>(parts);
+    all.put(PART, new BackupContents(withExtent));
+    return plain ->
+        new HeadOfficeBackupParts(all)
+            .writeTo(plain, output -> journal.backUp(output, seen, secrets));
+  }
+
+  /** Returns the valid lines of {@code secrets.key}. */
+  public static List<String> keysIn(String text) {
+    return text.lines()
+        .map(String::strip)
+        .filter(line -> line.matches("[A-Za-z0-9+/]{43}=?"))
+        .toList();
+  }
+}

@@ -1,0 +1,97 @@
+package io.sealift.coordinator.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
+import io.sealift.security.signature.Hashes;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.DigestInputStream;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a backup file. Only the end of the file shows whether it is complete. */
+final class JournalBackupReader {
+  private final DigestInputStream digested;
+  private final DataInputStream in;
+  private long records;
+
+  private JournalBackupReader(InputStream file) {
+    this.digested =
+        new DigestInputStream(new BufferedInputStream(file, 1 << 16), Hashes.newSha256());
+    this.in = new DataInputStream(digested);
+  }
+
+  /**
+   * Passes all records to {@code sink}, in order, and returns their number.
+   *
+   * @throws IOException if the file cannot be read, is not a backup, or is incomplete or altered;
+   *     the message names the file
+   */
+  static long read(
+      String name, InputStream stream, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
+      throws IOException {
+    try {
+      return new JournalBackupReader(stream).read(name, sink);
+    } catch (EOFException e) {
+      throw new IOException("%s: is incomplete or damaged, use another backup".formatted(name), e);
+    }
+  }
+
+  private long read(String name, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
+      throws IOException {
+    if (in.readInt() != JournalBackupFormat.MAGIC) {
+      throw new IOException("%s: is not a journal backup".formatted(name));
+    }
+    int version = in.readUnsignedByte();
+    if (version != JournalBackupFormat.VERSION) {
+      throw new IOException(
+          "%s: has version %d, but only %d is supported"
+              .formatted(name, version, JournalBackupFormat.VERSION));
+    }
+    for (int kind = in.readUnsignedByte();
+        kind != JournalBackupFormat.END;
+        kind = in.readUnsignedByte()) {
+      require(kind == JournalBackupFormat.RECORD || kind == JournalBackupFormat.TOMBSTONE);
+      String key = text();
+      byte @Nullable [] value = kind == JournalBackupFormat.RECORD ? bytes() : null;
+      ProducerRecord<String, byte @Nullable []> record =
+          new ProducerRecord<>(Topics.JOURNAL, 0, key, value);
+      for (int left = in.readUnsignedByte(); left > 0; left--) {
+        record.headers().add(text(), bytes());
+      }
+      sink.accept(record);
+      records++;
+    }
+    require(in.readLong() == records);
+    byte[] digest = digested.getMessageDigest().digest();
+    require(Arrays.equals(in.readNBytes(digest.length), digest));
+    require(in.read() < 0);
+    return records;
+  }
+
+  private String text() throws IOException {
+    return new String(bytes(), UTF_8);
+  }
+
+  private byte[] bytes() throws IOException {
+    int length = in.readInt();
+    require(length >= 0 && length <= KafkaSettings.MAX_RECORD_BYTES);
+    byte[] bytes = in.readNBytes(length);
+    require(bytes.length == length);
+    return bytes;
+  }
+
+  // Incomplete and altered files need the same action, so they get the same message.
+  private static void require(boolean sound) throws EOFException {
+    if (!sound) {
+      throw new EOFException("not as it was written");
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.model.Generation;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.AdminFutures;
+import io.sealift.net.kafka.ClusterProvisioner;
+import io.sealift.net.kafka.FetchMonitor;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.StandaloneConsumer;
+import io.sealift.net.kafka.Topics;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads, inspects and recreates the journal's Kafka topic, for backups and restores. Thread-safe.
+ */
+public record JournalTopicClient(KafkaSettings settings) {
+  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
+
+  // A read of the journal that ends within this time cannot miss records through log compaction. It
+  // is half of the topic's min.compaction.lag.ms.
+  private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
+
+  // How long to wait for stopped coordinators to leave their consumer group, which takes one
+  // session timeout.
+  private static final Duration STOP_TIME = Duration.ofSeconds(10);
+
+  /**
+   * The offsets of the committed records.
+   *
+   * @param topicId changes when the topic is created again
+   * @param first 0, unless records were lost
+   */
+  public record OffsetRange(String topicId, long first, long end) {}
+
+  private interface Sink {
+    void take(String key, byte @Nullable [] value, Headers headers) throws IOException;
+  }
+
+  /**
+   * Returns the journal's offset range, or empty if the topic does not exist.
+   *
+   * @throws IOException if Kafka refuses or does not answer
+   */
+  public Optional<OffsetRange> extent() throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT));
+        StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
+      Uuid id =
+          AdminFutures.await(admin.describeTopics(List.of(Topics.JOURNAL)).allTopicNames())
+              .values()
+              .iterator()
+              .next()
+              .topicId();
+      long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+      return Optional.of(new OffsetRange(id.toString(), first, end(consumer)));
+    } catch (UnknownTopicOrPartitionException e) {
+      return Optional.empty();
+    } catch (KafkaException e) {
+      throw failure("read", e);
+    }
+  }
+
+  /**
+   * Writes a consistent point-in-time copy of the journal to {@code output}, while the cluster
+   * keeps running.
+   *
+   * @param mark the newest generation that a coordinator has seen
+   * @param secrets the keys that the backup includes; they must decrypt the journal's access key
+   *     secrets
+   * @return the number of records
+   * @throws IOException also if the journal is empty or has lost records; the output is useless
+   *     then
+   */
+  public long backUp(OutputStream output, Generation mark, SecretSealer secrets)
+      throws IOException {
+    CompactingBackupWriter writer = new CompactingBackupWriter(new JournalBackupWriter(output));
+    JournalSummary claims = new JournalSummary();
+    read(
+        (key, value, headers) -> {
+          writer.write(key, value, headers);
+          if (key.equals(EngineClaim.KEY) || key.startsWith(Account.KIND)) {
+            claims.read(key, value, headers, (valid, entity) -> {});
+          }
+        });
+    if (claims.generation().equals(Generation.NONE) || claims.generation().compareTo(mark) < 0) {
+      throw new IOException("the journal is empty or has lost records: run sealift restore FILE");
+    }
+    if (!claims.opensWith(secrets)) {
+      throw new IOException(
+          "secrets.key cannot decrypt the journal's access keys: run sealift restore FILE");
+    }
+    return writer.end();
+  }
+
+  /** Reads the whole journal. The topic must exist and begin at offset 0. */
+  public JournalSummary summary() throws IOException {
+    JournalSummary summary = new JournalSummary();
+    read((key, value, headers) -> summary.read(key, value, headers, (valid, entity) -> {}));
+    return summary;
+  }
+
+  /**
+   * Whether a coordinator owns the engine or is a standby. Waits up to 10 s for stopped ones to
+   * leave.
+   */
+  public boolean hasCoordinators() throws IOException, InterruptedException {
+    RetryLoop retries = new RetryLoop(Backoff.POLL, STOP_TIME);
+    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
+      while (AdminFutures.await(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
+          .values()
+          .stream()
+          .anyMatch(group -> !group.members().isEmpty())) {
+        if (retries.isOver()) {
+          return true;
+        }
+        retries.pause();
+      }
+      return false;
+    } catch (GroupIdNotFoundException e) {
+      return false;
+    } catch (KafkaException e) {
+      throw failure("restore", e);
+    }
+  }
+
+  /**
+   * Deletes the journal and creates an empty one. Also creates all missing topics and access rules,
+   * as a new Kafka needs them. This needs the rights of a super user.
+   *
+   * @param allowed those of {@code regions} that get their Kafka ACLs immediately
+   */
+  public void recreate(Collection<RegionId> regions, Collection<RegionId> allowed, short replicas)
+      throws IOException, InterruptedException {
+    ClusterProvisioner provisioner = new ClusterProvisioner(settings);
+    try {
+      List<String> unused = provisioner.deleteJournal();
+      provisioner.provision(regions, Principals.agents(allowed), replicas);
+    } catch (IOException e) {
+      if (e.getCause() instanceof AuthorizationException refused) {
+        throw failure("create", refused);
+      }
+      // Ignore a failure to create ACLs if the brokers have no authorizer.
+      if (!(e.getCause() instanceof SecurityDisabledException)) {
+        throw e;
+      }
+    }
+  }
+
+  IOException failure(String verb, KafkaException cause) {
+    // If Kafka has fenced the restore's producer, a coordinator is running. The earlier check can
+    // miss a coordinator that had not connected yet.
+    if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            found ->
+                found instanceof ProducerFencedException
+                    || found instanceof InvalidProducerEpochException)) {
+      return new IOException(
+          "a coordinator is running: stop all coordinators, and run this command again", cause);
+    }
+    String reason =
+        cause instanceof TimeoutException
+            ? "Kafka at %s does not answer; start it, and run this command again"
+                .formatted(settings.bootstrapServers())
+            : cause instanceof AuthorizationException
+                ? "Kafka refuses; name the certificate of a super user with --admin-config"
+                : cause.getMessage();
+    return new IOException("cannot %s the journal: %s".formatted(verb, reason), cause);
+  }
+
+  private void read(Sink sink) throws IOException {
+    try (StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
+      copy(consumer, sink);
+    } catch (KafkaException e) {
+      throw failure("read", e);
+    }
+  }
+
+  private static void copy(KafkaConsumer<String, byte[]> consumer, Sink sink) throws IOException {
+    consumer.assign(List.of(JOURNAL));
+    consumer.seek(JOURNAL, 0);
+    // Compaction may remove a record one minute after a newer record with the same key was written.
+    // If reading takes that long, the newer record may come after the end. So the loop reads on to
+    // the new end until one pass is fast enough.
+    long askedAt = System.nanoTime();
+    copyUntil(end(consumer), consumer, sink);
+    while (System.nanoTime() - askedAt > FRESH_NANOS) {
+      askedAt = System.nanoTime();
+      copyUntil(end(consumer), consumer, sink);
+    }
+  }
+
+  /** Returns the end of the committed records, which is never inside a transaction. */
+  private static long end(KafkaConsumer<String, byte[]> consumer) {
+    return consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+  }
+
+  private static void copyUntil(long end, KafkaConsumer<String, byte[]> consumer, Sink sink)
+      throws IOException {
+    FetchMonitor fetches = new FetchMonitor();
+    long movedAt = System.nanoTime();
+    long position = consumer.position(JOURNAL);
+    while (position < end) {
+      for (ConsumerRecord<String, byte[]> record : fetches.poll(consumer, POLL)) {
+        if (record.offset() < end) {
+          sink.take(record.key(), record.value(), record.headers());
+        }
+      }
+      if (consumer.position(JOURNAL) > position) {
+        movedAt = System.nanoTime();
+        position = consumer.position(JOURNAL);
+      } else if (System.nanoTime() - movedAt > TIMEOUT_NANOS) {
+        throw new IOException("cannot read the journal: Kafka does not answer");
+      }
+    }
+    consumer.seek(JOURNAL, end);
+  }
+}

@@ -1,0 +1,89 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.model.KeyRingId;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
+import io.sealift.operations.backup.BackupRetention;
+import io.sealift.operations.backup.PublicRecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.BackupsChecked;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The facts about one region's backups at one moment.
+ *
+ * @param ringId empty while the region has no key ring
+ * @param stored the backups that the region's rings have signed, the newest first
+ * @param report the last backup report of the region's current machine
+ * @param isLocal whether the region runs on the coordinator's machine
+ * @param failure why the coordinator could not store the region's last backup
+ */
+record RegionBackupStatus(
+    RegionId id,
+    Optional<KeyRingId> ringId,
+    BackupDirectory directory,
+    List<StoredBackup> stored,
+    Optional<BackupsChecked> report,
+    boolean isLocal,
+    boolean isOnline,
+    Optional<String> failure) {
+  boolean uses(StoredBackup backup) {
+    return ringId.map(KeyRingId::value).equals(Optional.of(backup.backup().label().series()));
+  }
+
+  /** Returns the newest backup of the key ring that the region currently uses. */
+  Optional<StoredBackup> last() {
+    return stored.stream().filter(this::uses).findFirst();
+  }
+
+  List<StoredBackup> lastOfEachRing() {
+    return BackupRetention.lastOfEachSeries(stored);
+  }
+
+  /** Reads the newest undamaged backup of the key ring with this id. */
+  Optional<byte[]> readIntact(String ring) {
+    return stored.stream()
+        .filter(one -> one.backup().label().series().equals(ring))
+        .flatMap(one -> directory.read(one).stream())
+        .findFirst();
+  }
+
+  /** Whether the last backup has all changes that the site has reported. */
+  boolean isSaved(RecoveryKeys keys) {
+    Optional<String> state = report.flatMap(BackupsChecked::keyRing);
+    return last()
+        .map(StoredBackup::backup)
+        .filter(backup -> keys.all().stream().anyMatch(backup::isFor))
+        .filter(backup -> state.map(backup.label().state()::equals).orElse(true))
+        .isPresent();
+  }
+
+  /**
+   * Whether the site has pinned this recovery key, and so encrypts its own backups to it and
+   * accepts the head office's backups that use it.
+   */
+  boolean pins(PublicRecoveryKey key) {
+    return report.flatMap(BackupsChecked::recoveryKey).equals(Optional.of(key.fingerprint()));
+  }
+
+  /** Whether the site has pinned a recovery key that is neither the cluster's nor a predecessor. */
+  boolean refuses(RecoveryKeys keys) {
+    return report
+        .flatMap(BackupsChecked::recoveryKey)
+        .filter(own -> !keys.includes(own))
+        .isPresent();
+  }
+
+  /**
+   * Returns the head office backup that the site reports to have, if it covers the same cluster
+   * state as {@code backup}.
+   */
+  Optional<AgentMessage.HeldBackup> holding(StoredBackup backup) {
+    return report
+        .flatMap(BackupsChecked::held)
+        .filter(held -> held.state().equals(backup.backup().label().state()));
+  }
+}

@@ -1,0 +1,78 @@
+package io.sealift.coordinator.command;
+
+import io.sealift.protocol.api.HostReportApi;
+import io.sealift.protocol.api.VersionApi.RuleChange;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The commands about versions and replication rules. The outcome is the name, unless a command says
+ * otherwise.
+ */
+public sealed interface ImageVersionCommand extends Command {
+
+  /** Sets or changes the rule of a name. Absent fields keep their values. */
+  record Replicate(RuleChange change) implements ImageVersionCommand {}
+
+  /** Removes the rule of a name, if it has one. Its images stay. */
+  record StopReplication(String name) implements ImageVersionCommand {}
+
+  /**
+   * Changes the status of a version. A repeated command changes nothing more. Outcome: the version,
+   * as {@code web:7}.
+   *
+   * @param force whether the latest version may be withdrawn without an earlier complete one
+   */
+  record ChangeVersion(String image, VersionAction action, boolean force)
+      implements ImageVersionCommand {}
+
+  /** Adds a publisher's signature to a version. A repeated command changes nothing more. */
+  record SignVersion(String image, String signature) implements ImageVersionCommand {}
+
+  /**
+   * Deletes a version or all versions, in one region or in all. Outcome: the number of deleted
+   * images.
+   */
+  record DeleteVersions(
+      String image,
+      Optional<String> region,
+      boolean allVersions,
+      CatalogCommand.SnapshotRetention snapshots,
+      Optional<Boolean> force)
+      implements ImageVersionCommand {}
+
+  /**
+   * Adds or removes shares of a whole name, of one version, or of one image. Removing an account
+   * from a name or version also ends its shares of the versions and images within it. Outcome: the
+   * name, version or image id.
+   */
+  record ChangeShares(String image, List<String> add, List<String> remove)
+      implements ImageVersionCommand {
+    public ChangeShares {
+      add = List.copyOf(add);
+      remove = List.copyOf(remove);
+    }
+  }
+
+  /**
+   * Ends shares that other accounts have given to the caller. Outcome: the name, version or image
+   * id that was shared.
+   */
+  record DropShare(String image) implements ImageVersionCommand {}
+
+  /** Records the result of one run of {@code sealift image follow} on a host. */
+  record ReportHost(HostReportApi.HostReport report) implements ImageVersionCommand {}
+
+  /** Forgets the reports of a host. */
+  record RemoveHost(HostReportApi.HostRemoval host) implements ImageVersionCommand {}
+
+  /** The actions of {@link ChangeVersion}. */
+  enum VersionAction {
+    /** Withdraws the latest version, if an earlier one can take its place. */
+    ROLLBACK,
+    WITHDRAW,
+    RELEASE,
+    PIN,
+    UNPIN
+  }
+}

@@ -1,0 +1,103 @@
+package io.sealift.coordinator.decision;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.RefusedRequest;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.JobControl;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RequestToken;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CancelRequest;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.PartiallyParsedRequest;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Decides one signed copy or cancel request that a client has written to Kafka. The response is
+ * exactly one event, which carries the request's Kafka offset.
+ *
+ * @param sender the account that has signed the record
+ */
+record KafkaRequestDecider(
+    DecisionContext context, AccountId sender, RefusedRequest.RecordPosition sent)
+    implements Decider {
+  private static final Map<String, Object> REPEATED = Map.of("repeated", true);
+
+  RequestVerdict copy(CopyRequest request) {
+    return orRefuse(
+        PartiallyParsedRequest.validToken(request.requestToken()), () -> submit(request));
+  }
+
+  RequestVerdict cancel(CancelRequest request) {
+    return orRefuse(request.requestToken(), () -> cancelJob(request));
+  }
+
+  private CopyJob submit(CopyRequest request) {
+    Changes.Savepoint before = changes().savepoint();
+    boolean isRepeated = jobs().findByToken(sender, request.requestToken(), request).isPresent();
+    CopyJobId id = new CommandDecider(context).copy(sender, new Command.SubmitCopy(request));
+    CopyJob job = state().job(id).orElseThrow();
+    if (isRepeated) {
+      repeat(job);
+    }
+    changes().addToFirstEvent(before, sent.data());
+    return job;
+  }
+
+  /**
+   * Emits the job's acceptance and results again for a repeated request, because the sender may
+   * have missed all earlier events.
+   */
+  private void repeat(CopyJob job) {
+    changes().emit(events().accepted(job, job.digest(state())).with(REPEATED));
+    for (TargetCopy target : state().targets(job)) {
+      if (target.state().isEnd()) {
+        changes().emit(events().target(state(), target, target.bytesTotal()).with(REPEATED));
+      }
+    }
+    if (job.state() != JobState.RUNNING) {
+      changes().emit(events().ended(job, job.digest(state())).with(REPEATED));
+    }
+  }
+
+  /**
+   * Cancels the requested job, and emits the response event. As in the REST API, an administrator
+   * may cancel the jobs of all accounts.
+   */
+  private CopyJob cancelJob(CancelRequest request) {
+    boolean oversees =
+        state().account(sender).filter(own -> own.role() == AccountRole.ADMINISTRATOR).isPresent();
+    CopyJobId id = request.cancel();
+    AccountId owner = oversees ? state().job(id).map(CopyJob::account).orElse(sender) : sender;
+    new JobControl(context)
+        .control(
+            new AccountResources(state(), owner).requireJob(id.value()),
+            new Command.ControlJob(id, request.region(), Command.Action.CANCEL));
+    CopyJob job = state().job(id).orElseThrow();
+    changes().emit(events().cancelAccepted(sender, request, job).with(sent.data()));
+    return job;
+  }
+
+  private RequestVerdict orRefuse(Optional<RequestToken> token, Supplier<CopyJob> decision) {
+    Changes.Savepoint before = changes().savepoint();
+    try {
+      return new RequestVerdict.Accepted(decision.get());
+    } catch (RefusedException e) {
+      changes().undo(before);
+      changes()
+          .emit(
+              events().refused(new RefusedRequest(sent, Optional.of(sender), token, e.refusal())));
+      return new RequestVerdict.Refused(e.refusal());
+    }
+  }
+}

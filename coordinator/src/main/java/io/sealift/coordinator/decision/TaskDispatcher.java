@@ -1,0 +1,223 @@
+package io.sealift.coordinator.decision;
+
+import io.sealift.coordinator.decision.batch.Decision;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.batch.RegionWorkQueue;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.HubWaitDecider;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
+import io.sealift.coordinator.decision.region.RestoreDecider;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionRateLimit;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.AgentMessage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Dispatches work to agents: starts waiting targets, keeps a limited number of segment tasks in
+ * flight in each region, and publishes the tasks that delete discarded snapshots.
+ */
+final class TaskDispatcher implements Decider {
+  private static final int SNAPSHOTS_PER_DELETION = 100;
+
+  /**
+   * The maximum number of segment tasks published in one iteration of the engine's loop. The limit
+   * keeps the engine responsive to agents' reports.
+   */
+  private static final int SEGMENTS_AT_ONCE = 300;
+
+  private final DecisionContext context;
+  private final RegionWorkQueue visits;
+  private int room = SEGMENTS_AT_ONCE;
+
+  TaskDispatcher(DecisionContext context, RegionWorkQueue visits) {
+    this.context = context;
+    this.visits = visits;
+  }
+
+  @Override
+  public DecisionContext context() {
+    return context;
+  }
+
+  /** Returns the decisions that start waiting targets, and that hand out work in these regions. */
+  List<Decision> dispatches(Collection<RegionId> visited) {
+    List<Decision> dispatches = new ArrayList<>();
+    Set<RegionId> regions = new LinkedHashSet<>(visited);
+    for (TargetId id : state().queue().next(policy().runningPerAccountAndRegion())) {
+      if (!Restore.awaitsComparison(state(), id.region())) {
+        dispatches.add(admission(TargetCopy.KIND + id));
+        // Dispatch work in the target's region right away, because a resumed target can start
+        // segments at once.
+        regions.add(id.region());
+      }
+    }
+
+    for (RegionId region : regions) {
+      dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
+      dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
+      if (Restore.awaitsComparison(state(), region)) {
+        continue;
+      }
+      dispatches.add(
+          Decision.repeated(
+              "copies via region " + region, () -> new HubWaitDecider(context).advance(region)));
+      dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
+      dispatches.add(
+          Decision.repeated("images of region " + region, () -> startVerifications(region)));
+      dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
+    }
+    return dispatches;
+  }
+
+  /**
+   * Journals the rate limit that the region's bandwidth calendar sets for the current time. This
+   * runs every two seconds for a region with agents.
+   */
+  private void followCalendar(RegionId region) {
+    int dispatched = state().work().dispatchedSegments(region);
+    RegionRateLimit rate =
+        RegionRateLimit.at(
+            state(), region, roster().agents(region, engineTime()), dispatched, now());
+    if (!rate.equals(RegionRateLimit.of(state(), region))) {
+      changes().put(rate);
+    }
+  }
+
+  private void compare(RegionId region) {
+    if (hasAgent(region)) {
+      new RestoreDecider(context).compare(region);
+      new RebuildScheduler(context).retryUnreadSnapshots(region);
+    }
+  }
+
+  private Decision admission(String key) {
+    return new Decision(
+        key,
+        () -> waiting(key).ifPresent(this::admit),
+        reason ->
+            waiting(key)
+                .ifPresent(target -> lifecycle().fail(target, FailureCode.INTERNAL, reason)));
+  }
+
+  /**
+   * Starts a waiting target, or fails it if its account has lost a required permission during the
+   * wait.
+   */
+  private void admit(TargetCopy target) {
+    rights()
+        .missingRight(target)
+        .ifPresentOrElse(
+            loss -> lifecycle().fail(target, loss.code(), loss.reason()),
+            () -> lifecycle().admit(target));
+  }
+
+  /**
+   * Returns the target with this journal key if it still waits to start. An earlier decision of
+   * this batch may have ended it.
+   */
+  private Optional<TargetCopy> waiting(String key) {
+    return state()
+        .find(TargetCopy.class, key)
+        .filter(target -> target.state() instanceof TargetState.Waiting);
+  }
+
+  /**
+   * Publishes segment tasks until the region has its maximum number of tasks in flight.
+   * Rate-limited targets together get at most half of the slots, because they are slow and would
+   * block other targets. Each agent also runs a few rate-limited tasks in addition to its slots.
+   */
+  private void fillWindow(RegionId region) {
+    if (room == 0) {
+      // This iteration may publish no more tasks. Queue the region, so that the next iteration
+      // serves it before the regions that have just got tasks.
+      visits.add(region);
+    }
+    int slots = roster().slots(region, engineTime());
+    int beside = roster().agents(region, engineTime()) * AgentMessage.LIMITED_BESIDE_SLOTS;
+    RegionRateLimit rate = RegionRateLimit.of(state(), region);
+    for (;
+        room > 0
+            && state().segmentQueue().hasRoom(rate, slots + beside)
+            && inWindow(region, beside) < slots * EnginePolicy.WINDOW_PER_SLOT;
+        room--) {
+      Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);
+      if (next.isEmpty()) {
+        return;
+      }
+
+      lifecycle().startTask(next.get(), state().work().pending(next.get()).first());
+    }
+  }
+
+  /**
+   * Returns how many of the region's published segment tasks occupy a slot.
+   *
+   * @param besideSlots how many rate-limited tasks the agents can run without a slot
+   */
+  private int inWindow(RegionId region, int besideSlots) {
+    return state().work().dispatchedSegments(region)
+        - Math.min(besideSlots, state().segmentQueue().limitedTasks(region));
+  }
+
+  private void deleteGarbage(RegionId region) {
+    Set<SnapshotId> waiting = state().garbage().waiting(region);
+    if (waiting.isEmpty() || !hasAgent(region) || !RebuildScheduler.mayDelete(state(), region)) {
+      return;
+    }
+    List<SnapshotId> some = waiting.stream().limit(SNAPSHOTS_PER_DELETION).toList();
+    // Every task needs a job id, but a deletion has no job, so derive an id from its first
+    // snapshot.
+    CopyJobId id =
+        new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
+    lifecycle().startTask(new TargetId(id, region), new CopyTask.Delete(some));
+  }
+
+  /**
+   * Hands out queued verifications. One attempt reads a whole image, so they use at most half of a
+   * region's slots. The other slots stay free for copies and changes of keys.
+   */
+  private void startVerifications(RegionId region) {
+    int most = Math.max(1, roster().slots(region, engineTime()) / 2);
+    Optional<TargetId> next = state().verifications().next(region);
+    while (next.isPresent() && state().verifications().working(region).size() < most) {
+      TargetId id = next.get();
+      startVerification(id, state().operation(id.jobId()).orElseThrow());
+      next = state().verifications().next(region);
+    }
+  }
+
+  /**
+   * Starts to verify the image's current snapshots. A repair may have replaced the image's
+   * snapshots while the operation waited.
+   */
+  private void startVerification(TargetId id, Operation operation) {
+    Optional<Image> image = operation.image().flatMap(state()::image);
+    if (image.isEmpty()) {
+      changes().put(operation.failed("the image was deleted before its turn came", now()));
+      return;
+    }
+    ImageId imageId = image.get().imageId();
+    List<SnapshotId> snapshots = image.get().snapshots();
+    changes()
+        .putIfChanged(
+            operation.withKind(new Operation.Verification(imageId, snapshots, Optional.of(now()))));
+    lifecycle().startTask(id, new CopyTask.Operate());
+  }
+}

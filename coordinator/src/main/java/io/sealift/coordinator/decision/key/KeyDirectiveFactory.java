@@ -1,0 +1,115 @@
+package io.sealift.coordinator.decision.key;
+
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.index.VaultProtectionIndex;
+import io.sealift.model.KeyId;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Builds the directives that tell agents which key rings and keys the journal knows. A key ring's
+ * directive comes after those of its keys, so an agent that has received it knows all the keys.
+ */
+public final class KeyDirectiveFactory {
+  private KeyDirectiveFactory() {}
+
+  public static List<DirectiveMessage> all(ClusterState state) {
+    return of(
+        state,
+        state.all(RegionKey.class, RegionKey.KIND),
+        state.all(KeyRingRecord.class, KeyRingRecord.KIND));
+  }
+
+  /** Returns the directives that a batch has changed. */
+  public static List<DirectiveMessage> changed(Changes changes) {
+    ClusterState state = changes.state();
+    Map<String, Optional<KeyRingRecord>> before =
+        changes.before(Changes.Savepoint.START, KeyRingRecord.class);
+    Set<RegionKey> keys = new LinkedHashSet<>();
+    Set<KeyRingRecord> rings = new LinkedHashSet<>();
+    changes
+        .records()
+        .forEach(
+            (key, entity) -> {
+              if (key.equals(Restore.KEY) || key.startsWith(PreexistingSnapshotsMarker.KIND)) {
+                rings.addAll(state.all(KeyRingRecord.class, KeyRingRecord.KIND));
+              } else if (entity.orElse(null) instanceof RegionKey changed) {
+                keys.add(changed);
+              } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
+                rings.add(ring);
+                // Resend the directives of all keys only if givenUpAt has changed, the only field
+                // of the ring that they contain. A site could cause a flood by changing other
+                // fields.
+                if (!before
+                    .getOrDefault(key, Optional.empty())
+                    .map(KeyRingRecord::givenUpAt)
+                    .equals(Optional.of(ring.givenUpAt()))) {
+                  keys.addAll(state.references().keysIn(ring.region()));
+                }
+              } else if (entity.orElse(null) instanceof Snapshot disk
+                  && VaultProtectionIndex.needsVault(disk)) {
+                rings.add(KeyRingRecord.of(state, disk.region()));
+              }
+            });
+    return of(state, keys, rings);
+  }
+
+  /**
+   * Returns the Kafka record keys of the directives to delete, one for each encryption key that the
+   * batch has removed.
+   */
+  public static Stream<String> removed(Changes changes) {
+    return changes
+        .removed()
+        .filter(RegionKey.class::isInstance)
+        .map(key -> KeyKnown.KIND + ((RegionKey) key).description().keyId());
+  }
+
+  private static List<DirectiveMessage> of(
+      ClusterState state, Collection<RegionKey> keys, Collection<KeyRingRecord> rings) {
+    List<DirectiveMessage> directives = new ArrayList<>();
+    for (RegionKey key : keys) {
+      directives.add(
+          new KeyKnown(
+              key.description().withDescription(""),
+              key.lostVersions(),
+              KeyRingRecord.of(state, key.description().region()).givenUpAt()));
+    }
+    for (KeyRingRecord ring : rings) {
+      List<KeyId> needed =
+          ring.storeKeys().needed().stream().map(MissingStoreKeys.NeededKey::keyId).toList();
+      boolean mayDestroy =
+          !Restore.isUnconfirmed(state) && !Restore.awaitsComparison(state, ring.region());
+      directives.add(
+          new KeyRingAccepted(
+              ring.region(),
+              ring.ringId(),
+              ring.givenUpAt(),
+              ring.condition() == KeyRingCondition.IN_ORDER,
+              mayDestroy,
+              needed.isEmpty()
+                  && !Restore.awaitsComparison(state, ring.region())
+                  && !PreexistingSnapshotsMarker.isIn(state, ring.region()),
+              needed,
+              state.protection().dependsOnVault(ring.region())));
+    }
+    return directives;
+  }
+}

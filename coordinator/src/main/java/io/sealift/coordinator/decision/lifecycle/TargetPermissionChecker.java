@@ -1,0 +1,218 @@
+package io.sealift.coordinator.decision.lifecycle;
+
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopySourceOverride;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.index.ReferenceIndex;
+import io.sealift.model.AccountId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.JobKind;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks whether the account of a target still has all rights that the target needs. {@link
+ * io.sealift.coordinator.rules.CopyRequestValidator} checks a new copy. This class checks again
+ * when a waiting target starts, when its user resumes or retries it, and for the affected targets
+ * when a right is withdrawn.
+ */
+public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) {
+  /** The reason why a target must not continue. */
+  public record MissingRight(FailureCode code, String reason) {}
+
+  /**
+   * Ends the targets and verifications that have lost a right they need.
+   *
+   * @param weakened the previous values of the images, shares, keys and accounts that have lost a
+   *     right
+   */
+  public void failUnauthorized(TargetLifecycle lifecycle, List<Entity> weakened) {
+    int unused = failUnauthorized(lifecycle, weakened.stream().flatMap(this::affected));
+    for (Entity entity : weakened) {
+      if (entity instanceof Account account && isDisabled(account.accountId())) {
+        state
+            .references()
+            .operationsOf(account.accountId())
+            .filter(Operation::readsImage)
+            .toList()
+            .forEach(lifecycle::cancel);
+      }
+    }
+  }
+
+  /** Ends the targets that need this key and must not use it any more. Returns their number. */
+  public int failUnauthorized(TargetLifecycle lifecycle, KeyReference key) {
+    return failUnauthorized(lifecycle, state.references().targetsOf(key));
+  }
+
+  private int failUnauthorized(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
+    int ended = 0;
+    for (TargetCopy target : targets.distinct().toList()) {
+      Optional<MissingRight> loss = missingRight(target);
+      if (loss.isPresent()) {
+        lifecycle.fail(target, loss.get().code(), loss.get().reason());
+        ended++;
+      }
+    }
+    return ended;
+  }
+
+  private Stream<TargetCopy> affected(Entity weakened) {
+    ReferenceIndex references = state.references();
+    if (weakened instanceof Image image) {
+      Stream<SnapshotId> deleted =
+          image.snapshots().stream().filter(id -> state.snapshot(id).isEmpty());
+      return Stream.concat(
+          references.copiesOf(image.imageId()), deleted.flatMap(references::copiesOf));
+    }
+    if (weakened instanceof Share share) {
+      return state.names().coveredBy(share.subject()).flatMap(references::copiesOf);
+    }
+    if (weakened instanceof RegionKey key) {
+      return references.targetsOf(KeyReference.of(key.description().keyId()));
+    }
+    AccountId account = ((Account) weakened).accountId();
+    return isDisabled(account) ? references.targetsOf(account) : Stream.empty();
+  }
+
+  /** Returns the first missing right, or empty if the target may continue. */
+  public Optional<MissingRight> missingRight(TargetCopy target) {
+    CopyJob job = state.job(target.jobId()).orElseThrow();
+    if (!state.regions().contains(target.region())) {
+      return Optional.of(
+          new MissingRight(
+              FailureCode.REGION_REMOVED, "region %s was removed".formatted(target.region())));
+    }
+    // A repair needs no rights of the account, because it only restores data that the account
+    // already has.
+    boolean isRepair = job.kind() == JobKind.REPAIR;
+    Stream<Optional<MissingRight>> losses =
+        Stream.of(
+            isRepair ? Optional.empty() : ofAccount(target.account()),
+            ofKey(target.account(), target.keyReference()),
+            isRepair ? Optional.empty() : ofEncryption(target, job),
+            target
+                .hubCopy()
+                .map(CopySourceOverride.HubCopy::disks)
+                .orElse(job.sourceSnapshots())
+                .stream()
+                .flatMap(source -> ofSource(target, job, source).stream())
+                .findFirst());
+    return losses.flatMap(Optional::stream).findFirst();
+  }
+
+  private Optional<MissingRight> ofAccount(AccountId account) {
+    return isDisabled(account)
+        ? lost("account %s is disabled: it has no enabled access key".formatted(account))
+        : Optional.empty();
+  }
+
+  private boolean isDisabled(AccountId id) {
+    return state
+        .account(id)
+        .filter(account -> account.accessKeys().stream().noneMatch(this::mayWork))
+        .isPresent();
+  }
+
+  /**
+   * Whether this access key keeps its account's jobs running: it is enabled, or only suspended
+   * until a restore is confirmed.
+   */
+  private boolean mayWork(Account.StoredAccessKey key) {
+    return key.enabled() || state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
+  }
+
+  /** Returns why the account cannot encrypt new data with this key. */
+  public Optional<MissingRight> ofKey(AccountId account, KeyReference reference) {
+    if (!reference.isCustomerKey()) {
+      return Optional.empty();
+    }
+    Optional<RegionKey> key = state.key(reference);
+    if (key.isEmpty()) {
+      return Optional.of(new MissingRight(FailureCode.KEY_NOT_FOUND, "no such key: " + reference));
+    }
+    return key.get().description().owner().equals(Optional.of(account))
+        ? ofUnusableKey(reference, true)
+        : Optional.of(
+            new MissingRight(
+                FailureCode.KEY_FOREIGN, "key %s belongs to another account".formatted(reference)));
+  }
+
+  /**
+   * Returns why the key is unusable, if it is. The message names the key's alias only if {@code
+   * isOwn}, that is, if the message goes to the key's owner.
+   */
+  private Optional<MissingRight> ofUnusableKey(KeyReference reference, boolean isOwn) {
+    return state
+        .unusable(reference)
+        .map(
+            key ->
+                new MissingRight(
+                    key.failure().orElseThrow(),
+                    "key %s is %s"
+                        .formatted(
+                            isOwn ? KeyDisplayNames.nameOf(state, reference) : reference.value(),
+                            key.words())));
+  }
+
+  /**
+   * Returns a failure if the target uses the default key in a region that forbids this. A copy
+   * within one region is exempt, because it keeps its source's key.
+   */
+  private Optional<MissingRight> ofEncryption(TargetCopy target, CopyJob job) {
+    RegionId region = target.region();
+    boolean isPlainCopy =
+        target.keyReference().equals(KeyReference.DEFAULT)
+            && job.sourceRegion().filter(source -> !source.equals(region)).isPresent();
+    return isPlainCopy && policy.encrypts(region)
+        ? lost("region %s no longer accepts copies with the default key".formatted(region))
+        : Optional.empty();
+  }
+
+  private Optional<MissingRight> ofSource(TargetCopy target, CopyJob job, SnapshotId id) {
+    Optional<Snapshot> source = state.snapshot(id).filter(found -> !found.isLost());
+    if (source.isEmpty()) {
+      return Optional.of(
+          new MissingRight(
+              FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
+    }
+    // A damaged source can serve a repair, which needs only the blocks that its own snapshot lacks.
+    if (source.get().status() == Snapshot.Status.DAMAGED && job.kind() != JobKind.REPAIR) {
+      return Optional.of(
+          new MissingRight(
+              FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));
+    }
+    if (!source.get().account().equals(target.account()) && !isShared(target, job, id)) {
+      return lost("the source is no longer shared with account " + target.account());
+    }
+    return ofUnusableKey(
+        source.get().keyReference(), source.get().account().equals(target.account()));
+  }
+
+  private boolean isShared(TargetCopy target, CopyJob job, SnapshotId source) {
+    return job.sourceImage()
+        .flatMap(state::image)
+        .filter(image -> image.snapshots().contains(source))
+        .flatMap(image -> state.images().relation(target.account(), image))
+        .isPresent();
+  }
+
+  private static Optional<MissingRight> lost(String reason) {
+    return Optional.of(new MissingRight(FailureCode.RIGHT_WITHDRAWN, reason));
+  }
+}

@@ -1,0 +1,291 @@
+package io.sealift.coordinator.decision.lifecycle;
+
+import static io.sealift.coordinator.state.Webhook.EventType.VERSION_RELEASED;
+import static io.sealift.coordinator.state.Webhook.EventType.VERSION_WITHDRAWN;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.rules.PublisherSignatureValidator;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.Webhook;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.security.publisher.PublisherSignature;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the records of versions in step with their images, and emits events when a version's status
+ * changes.
+ */
+public record VersionLifecycle(DecisionContext context) implements Decider {
+  /**
+   * Creates the record of the image's version, if the version is new. Must be called after the
+   * image was added to the state. Under a replication rule, a new version waits for its release.
+   */
+  public void imageAdded(Image image) {
+    imageAdded(image, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * Creates the record of the image's version, if the version is new, with its label, the imported
+   * file and the importing access key. The image must already be in the cluster state.
+   */
+  public void imageAdded(
+      Image image,
+      Optional<String> label,
+      Optional<ImportedFrom> importedFrom,
+      Optional<Version.Importer> importer) {
+    VersionId id = image.version();
+    if (state().names().images(id).size() == 1) {
+      ImageNameRecord named = ImageNameRecord.of(state(), id.nameId());
+
+      // A withdrawn version stays withdrawn if it was deleted and a rebuild finds it again.
+      Status status = named.hasWithdrawn(id.number()) ? Status.WITHDRAWN : named.firstStatus();
+      Version version =
+          new Version(
+              id,
+              status,
+              label,
+              importedFrom,
+              importer,
+              false,
+              Map.of(),
+              List.of(),
+              List.of(),
+              Optional.empty());
+      if (!version.equals(Version.of(state(), id))) {
+        changes().put(version);
+      }
+      if (image.isFinished()) {
+        countRelease(id);
+      }
+    }
+  }
+
+  /**
+   * Creates the version record of a copied image, if the version is new. The checksum of the
+   * imported file is inherited only within one account: another account could forge it, and so make
+   * a later import skip its download.
+   */
+  void copyAdded(Image image, Image source) {
+    Version of = Version.of(state(), source.version());
+    boolean isOwn = source.account().equals(image.account());
+    imageAdded(
+        image,
+        of.label(),
+        isOwn ? of.importedFrom() : Optional.empty(),
+        isOwn ? of.importer() : Optional.empty());
+  }
+
+  /**
+   * Adds a verified publisher's signature to the version, unless the version has the maximum number
+   * of signatures.
+   */
+  public void sign(VersionId id, PublisherSignature signature) {
+    Version version = Version.of(state(), id);
+    new PublisherSignatureValidator(new ImageVersions(state(), id.nameId()))
+        .adding(version, signature)
+        .filter(signed -> !signed.equals(version))
+        .ifPresent(changes()::put);
+  }
+
+  /**
+   * Updates the version after one of its images is finished. Without a replication rule, a version
+   * is released when its first image becomes available.
+   */
+  public void imageFinished(Image image) {
+    VersionId id = image.version();
+    if (new ImageVersions(state(), id.nameId()).images(id).filter(Image::isFinished).count() != 1) {
+      return;
+    }
+    keepWithdrawn(id);
+    Version version = Version.of(state(), id);
+    if (version.has(Status.WITHDRAWN)) {
+      noteWithdrawal(id);
+    } else if (version.has(Status.RELEASED)) {
+      countRelease(id);
+      announce(version);
+    }
+  }
+
+  /**
+   * Withdraws a new version if it has the same build (digest and boot facts) as a withdrawn
+   * version. Imports and copies of such a build are refused, but a rebuild, an image from snapshots
+   * or a renaming can still create the version.
+   */
+  public void keepWithdrawn(VersionId id) {
+    ImageNameRecord record = ImageNameRecord.of(state(), id.nameId());
+    if (new ImageVersions(state(), id.nameId())
+        .builds(id)
+        .flatMap(record::withdrawnAs)
+        .findAny()
+        .isPresent()) {
+      changeStatus(Version.of(state(), id), Status.WITHDRAWN);
+    }
+  }
+
+  /** Updates a version after an image was removed from it. A version ends with its last image. */
+  public void imageRemoved(Image image) {
+    VersionId id = image.version();
+    countDeletion(image);
+    if (!state().names().images(id).isEmpty()) {
+      keepCreationTime(id, image.createdAt());
+      return;
+    }
+    Version version = Version.of(state(), id);
+    changes().remove(version.key());
+    new ShareDecider(context).endUnused(id.nameId());
+    ImageVersions named = new ImageVersions(state(), id.nameId());
+    if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
+      boolean isEmpty = state().names().numbers(id.nameId()).findAny().isEmpty();
+      ImageNameRecord record = ImageNameRecord.of(state(), id.nameId());
+      // Remove the replication rule with the name's last image, because no user could see or stop
+      // it afterwards. Keep a rule that requires signatures if that image is unfinished: otherwise
+      // a push-only access key could lift the requirement by cancelling the first import.
+      ImageNameRecord next =
+          new ImageNameRecord(
+              id.nameId(),
+              named.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
+              record
+                  .rule()
+                  .filter(rule -> !isEmpty || (!image.isFinished() && !rule.trust().isEmpty())),
+              record.withdrawn(),
+              record.decided());
+      if (!next.equals(record)) {
+        changes().put(next);
+      }
+    } else {
+      changes().remove(ImageNameRecord.KIND + id.nameId());
+    }
+    if (!image.isBeingCreated()) {
+      tell("deleted", version, Optional.of(image));
+    }
+  }
+
+  /**
+   * Stores a version's creation time if all its images are younger, for example because the oldest
+   * image was deleted or copied again.
+   */
+  public void keepCreationTime(VersionId id, Instant time) {
+    Version version = Version.of(state(), id);
+    Instant first = version.createdAt().filter(time::isAfter).orElse(time);
+    boolean isOlder =
+        new ImageVersions(state(), id.nameId())
+            .images(id)
+            .map(Image::createdAt)
+            .allMatch(first::isBefore);
+    Optional<Instant> kept = isOlder ? Optional.of(first) : Optional.empty();
+    if (!kept.equals(version.createdAt())) {
+      changes().put(version.withCreatedAt(kept));
+    }
+  }
+
+  /** Changes a version's status. Emits an event when a version is ready, released or withdrawn. */
+  public void changeStatus(Version version, Status to) {
+    if (version.has(to)) {
+      return;
+    }
+    Version moved = version.withStatus(to);
+    changes().put(moved);
+    if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
+      noteWithdrawal(version.id());
+    }
+    ImageVersions named = new ImageVersions(state(), version.id().nameId());
+    boolean isReleased = named.isReleased(moved);
+    if (isReleased) {
+      countRelease(version.id());
+    } else if (named.isReleased(version)) {
+      count(named.id(), isAfterLatest(version.id()) ? version.number() : 0);
+    }
+    if (to == Status.READY || isReleased || to == Status.WITHDRAWN) {
+      announce(moved);
+    }
+  }
+
+  /**
+   * Updates the list of withdrawn builds in the {@link ImageNameRecord}: adds this version's builds
+   * if the version is withdrawn, and removes them otherwise.
+   */
+  public void noteWithdrawal(VersionId id) {
+    ImageNameRecord record = ImageNameRecord.of(state(), id.nameId());
+    boolean isWithdrawn = Version.of(state(), id).has(Status.WITHDRAWN);
+    ImageNameRecord next =
+        record.withWithdrawn(
+            id.number(),
+            isWithdrawn
+                ? new ImageVersions(state(), id.nameId()).claimedBuilds(id)
+                : Stream.empty());
+    if (!next.equals(record)) {
+      changes().put(next.afterDecision(now(), 0));
+    }
+  }
+
+  /**
+   * Advances the timestamp in {@link ImageNameRecord#decided} after an image's boot facts have
+   * changed. Hosts reject older timestamps, so no site can replay the old boot facts.
+   */
+  public void changedBuild(Image image) {
+    count(image.version().nameId(), 0);
+  }
+
+  /**
+   * Advances {@link ImageNameRecord#decided}, the timestamp by which hosts detect replays, when a
+   * version is released. The first release of version 1 is skipped to save a journal record,
+   * because nothing older could be replayed.
+   */
+  private void countRelease(VersionId id) {
+    if (Version.of(state(), id).has(Status.RELEASED)
+        && (id.number() > 1 || ImageNameRecord.of(state(), id.nameId()).decided().isPresent())) {
+      count(id.nameId(), 0);
+    }
+  }
+
+  /**
+   * Advances {@link ImageNameRecord#decided}, the timestamp by which hosts detect replays, if this
+   * deletion can move hosts to an older version. Other deletions are skipped, because they are
+   * frequent and each new timestamp is sent to every site that has the name.
+   */
+  private void countDeletion(Image image) {
+    Version version = Version.of(state(), image.version());
+    if (image.isFinished()
+        && !version.has(Status.WITHDRAWN)
+        && !new ImageVersions(state(), version.id().nameId()).isFinished(version)
+        && isAfterLatest(version.id())) {
+      count(version.id().nameId(), version.number());
+    }
+  }
+
+  private boolean isAfterLatest(VersionId id) {
+    return new ImageVersions(state(), id.nameId()).latest().map(Version::number).orElse(0)
+        < id.number();
+  }
+
+  private void count(ImageNameId id, int takenBack) {
+    changes().put(ImageNameRecord.of(state(), id).afterDecision(now(), takenBack));
+  }
+
+  /** Publishes the version's status as an event. Webhooks get releases and withdrawals. */
+  private void announce(Version version) {
+    if (version.has(Status.RELEASED) || version.has(Status.WITHDRAWN)) {
+      var type = version.has(Status.RELEASED) ? VERSION_RELEASED : VERSION_WITHDRAWN;
+      var name = Optional.of(version.id().nameId() + ":" + version.number());
+      var event = new Webhook.Event(type, now(), Optional.empty(), name);
+      Webhook.all(state()).forEach(hook -> changes().put(hook.queue(List.of(event), List.of())));
+    }
+    tell(version.status().name().toLowerCase(Locale.ROOT), version, Optional.empty());
+  }
+
+  private void tell(String change, Version version, Optional<Image> lastImage) {
+    ImageVersions named = new ImageVersions(state(), version.id().nameId());
+    changes().emit(events().version(change, named, version, lastImage));
+  }
+}

@@ -1,0 +1,188 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.ShareDecider;
+import io.sealift.coordinator.rules.AccessKeyResources;
+import io.sealift.coordinator.rules.AccountCommandValidator;
+import io.sealift.coordinator.rules.VersionNumbering;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.HighestUsedVersion;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
+import io.sealift.coordinator.state.Revocations.Entry;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.SignedRevocations;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Reapplies revocations that the journal has lost, from the signed lists that a site sends during a
+ * rebuild. A list can only take rights away, or undo the effect of an older list. So a hostile site
+ * gains nothing that it could not gain by sending no list.
+ */
+public record LostRevocationRestorer(DecisionContext context, RegionId region) implements Decider {
+  public void shown(SignedRevocations proof) {
+    boolean isAsked =
+        state().work().rebuild(region).stream()
+            .anyMatch(
+                running -> ((Operation.Rebuild) running.kind()).effect() == Operation.Effect.ADD);
+    if (isAsked
+        && context
+            .signatures()
+            .verifies(SignedRevocations.PURPOSE, proof.text(), proof.signature())) {
+      Revocations.parse(proof.text()).ifPresent(this::merge);
+    }
+  }
+
+  private void merge(Revocations proved) {
+    Changes.Savepoint before = changes().savepoint();
+    for (Entry entry : proved.entries()) {
+      Revocations own = Revocations.of(state(), proved.name());
+      Optional<Entry> known = own.find(entry.kind(), entry.id());
+      boolean isNewer = known.isEmpty() || known.get().stamp().isBefore(entry.stamp());
+      // Ignore an entry that is too old to fit into the bounded list of revocations: a later entry
+      // that undid it may have been evicted as well.
+      if (isNewer && own.with(entry).entries().contains(entry)) {
+        changes()
+            .put(own.with(entry.with(apply(proved.name(), entry, known.flatMap(Entry::recovery)))));
+      }
+    }
+    rights().failUnauthorized(lifecycle(), changes().withLostRights(before));
+    Restore.of(state()).ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
+  }
+
+  /**
+   * Applies one entry of a site's signed revocation list: revokes the access key, share or build,
+   * or undoes an earlier recovered revocation. Returns the record of the recovered revocation, or
+   * empty if none is in effect.
+   */
+  private Optional<Revocations.Recovery> apply(
+      Optional<ImageNameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
+    long journal = JournalRevision.journal(state());
+    Optional<Revocations.Recovery> undoable =
+        earlier.filter(recovery -> recovery.journal() == journal);
+    if (!entry.revoked()) {
+      undoable.ifPresent(any -> undo(name, entry));
+      return Optional.empty();
+    }
+    Optional<String> changed =
+        switch (entry.kind()) {
+          case ACCESS_KEY -> disable(entry.id());
+          case SHARE -> unshare(name.orElseThrow(), entry.id());
+          case BUILD -> withdraw(name.orElseThrow(), entry.build().orElseThrow());
+        };
+    return changed
+        .map(subject -> new Revocations.Recovery(subject, region, journal))
+        .or(() -> undoable);
+  }
+
+  private Optional<String> disable(String id) {
+    Optional<Account> owner = state().accessKeys().ownerOf(id).flatMap(state()::account);
+    if (owner.isEmpty()) {
+      return Optional.empty();
+    }
+    Account disabled = owner.get().withKeyEnabled(id, false);
+    boolean isSuspended = state().find(SuspendedRight.AccessKey.key(id)).isPresent();
+    // Skip a key that is already disabled. Never disable the last working administrator key,
+    // because a revocation that arrives late must not lock out the administrator.
+    if (!isSuspended
+        && (disabled.equals(owner.get())
+            || !AccountCommandValidator.isAdministeredWith(state(), disabled))) {
+      return Optional.empty();
+    }
+    changes().remove(SuspendedRight.AccessKey.key(id));
+    changes().putIfChanged(disabled);
+    new AccessKeyResources(state(), disabled.accountId(), id)
+        .distrustedVersions()
+        .forEach(changes()::put);
+    rights().failUnauthorized(lifecycle(), List.<Entity>of(owner.get()));
+    return Optional.of(id);
+  }
+
+  private Optional<String> unshare(ImageNameId name, String id) {
+    Share.Subject whole = Share.Subject.of(name);
+    Optional<Share> share =
+        Stream.concat(Stream.of(whole), state().names().coveredBy(whole).map(Share.Subject::of))
+            .flatMap(subject -> Share.withSuspended(state(), subject).stream())
+            .filter(each -> each.id().equals(id))
+            .findAny();
+    share.ifPresent(new ShareDecider(context)::end);
+    return share.map(ended -> new SuspendedRight.SuspendedShare(ended).name());
+  }
+
+  /**
+   * Reapplies a lost withdrawal, and returns the withdrawn version unless it was withdrawn already.
+   * Versions are matched by build, because the version number may have been reused.
+   */
+  private Optional<String> withdraw(ImageNameId name, ImageNameRecord.WithdrawnBuild proved) {
+    ImageNameRecord record = ImageNameRecord.of(state(), name);
+    if (record.withdrawnAs(proved.build()).findAny().isPresent()) {
+      return Optional.empty();
+    }
+    ImageVersions named = new ImageVersions(state(), name);
+    List<Version> versions =
+        named
+            .newestFirst()
+            .filter(version -> named.claimedBuilds(version.id()).anyMatch(proved.build()::isSameAs))
+            .toList();
+    versions.forEach(version -> ledger().changeStatus(version, Version.Status.WITHDRAWN));
+    if (!versions.isEmpty()) {
+      return Optional.of(name + ":" + versions.get(0).number());
+    }
+    // No version has this build now. Record the withdrawal anyway, because another site's rebuild
+    // or a new import may bring the build back.
+    boolean isTaken =
+        named.find(proved.number()).isPresent() || record.hasWithdrawn(proved.number());
+    int number = isTaken ? VersionNumbering.next(state(), name).number() : proved.number();
+    changes().put(record.withWithdrawn(number, Stream.of(proved.build())).afterDecision(now(), 0));
+    changes()
+        .putIfChanged(
+            new HighestUsedVersion(name, Math.max(number, HighestUsedVersion.of(state(), name))));
+    return Optional.of(name + ":" + number);
+  }
+
+  private void undo(Optional<ImageNameId> name, Entry entry) {
+    if (entry.build().isPresent()) {
+      ImageVersions named = new ImageVersions(state(), name.orElseThrow());
+      for (int number :
+          ImageNameRecord.of(state(), named.id())
+              .withdrawnAs(entry.build().get().build())
+              .toList()) {
+        named
+            .find(number)
+            .ifPresent(
+                version ->
+                    ledger()
+                        .changeStatus(
+                            version, ImageNameRecord.of(state(), named.id()).firstStatus()));
+        ledger().noteWithdrawal(named.id().version(number));
+      }
+      return;
+    }
+    Optional<Account> owner = state().accessKeys().ownerOf(entry.id()).flatMap(state()::account);
+    if (owner.isPresent()) {
+      AccountId account = owner.get().accountId();
+      changes()
+          .put(
+              Restore.isUnconfirmed(state())
+                  ? new SuspendedRight.AccessKey(account, entry.id())
+                  : owner.get().withKeyEnabled(entry.id(), true));
+      new AccessKeyResources(state(), account, entry.id())
+          .versions()
+          .forEach(version -> changes().putIfChanged(version.withTrust(true)));
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.TextSanitizer;
+
+/**
+ * Checks the {@code except} list when a restore's confirmation is repeated. The command must not
+ * succeed if a listed right still works, because the user would believe that it is withdrawn.
+ */
+record RevokedRightsValidator(ClusterState state) {
+  /**
+   * Refuses the command unless the named access key, share or region is known and already revoked.
+   * The name has the format of {@link SuspendedRight#name}.
+   */
+  void require(String name) {
+    if (!isWithdrawn(name)) {
+      throw RefusedException.conflict(
+          "except",
+          "no restore waits for a confirmation, and \"%s\" is not withdrawn; check the name, or withdraw it with its own command"
+              .formatted(TextSanitizer.of(name)));
+    }
+  }
+
+  boolean isWithdrawn(String name) {
+    String[] parts = name.split(":", -1);
+    String last = parts[parts.length - 1];
+    if (parts.length == 1) {
+      return state.accessKeys().ownerOf(last).flatMap(state::account).stream()
+          .flatMap(account -> account.accessKeys().stream())
+          .anyMatch(key -> key.id().equals(last) && !key.enabled());
+    }
+    if (parts[0].equals("region")) {
+      return state.find(Region.class, Region.KIND + last).filter(Region::isRemoved).isPresent();
+    }
+    return state.find(Account.class, Account.KIND + last).isPresent() && isUnshared(parts[0], name);
+  }
+
+  private boolean isUnshared(String object, String name) {
+    String[] path = object.split("/", -1);
+    if (path.length != 2 || path[1].isEmpty()) {
+      return state
+          .image(object)
+          .filter(image -> hasNone(Share.Subject.of(image.imageId()), name))
+          .isPresent();
+    }
+    return state
+        .find(Account.class, Account.KIND + path[0])
+        .map(owner -> new ImageNameId(owner.accountId(), path[1]))
+        .filter(nameId -> state.names().numbers(nameId).findAny().isPresent())
+        .filter(nameId -> hasNone(Share.Subject.of(nameId), name))
+        .isPresent();
+  }
+
+  private boolean hasNone(Share.Subject subject, String name) {
+    return Share.under(state, subject).stream()
+        .noneMatch(share -> new SuspendedRight.SuspendedShare(share).name().equals(name));
+  }
+}

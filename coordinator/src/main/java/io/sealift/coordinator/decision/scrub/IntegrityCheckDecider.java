@@ -1,0 +1,213 @@
+package io.sealift.coordinator.decision.scrub;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.DigestMismatch;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
+import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationRange;
+import io.sealift.protocol.message.UntrustedText;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Handles the results of integrity checks of snapshots: scrubs, users' verifications, and checks of
+ * suspected damage. Only a check by an agent of the snapshot's own region can mark it as damaged.
+ */
+public record IntegrityCheckDecider(DecisionContext context) implements Decider {
+  /** The placeholder job id of the tasks that check suspected damage. */
+  private static final CopyJobId SUSPICION = new CopyJobId("j-suspicion");
+
+  /**
+   * The most open checks of suspected damage in a region. Further suspicions are dropped, because
+   * another region could invent any number.
+   */
+  private static final int SUSPICIONS_PER_REGION = 32;
+
+  private static final String DAMAGED =
+      "the image is damaged (%s); Sealift repairs it if another region has a healthy copy";
+
+  /** Whether checks and repairs may use the region's store. */
+  public static boolean mayRun(ClusterState state, RegionId region) {
+    return !Restore.awaitsComparison(state, region)
+        && UnusableReason.ofRegion(state, region).isEmpty();
+  }
+
+  /**
+   * Whether the snapshot has a manifest and, as far as the journal knows, agents can decrypt it.
+   */
+  static boolean isReadable(ClusterState state, Snapshot snapshot) {
+    return snapshot.committed().isPresent() && UnusableReason.ofAccess(state, snapshot).isEmpty();
+  }
+
+  /** Starts a check of a snapshot's manifest and one segment, even if the scrub is off. */
+  public void suspect(RegionId region, SnapshotId id, int segment) {
+    state()
+        .snapshot(id)
+        .filter(snapshot -> snapshot.region().equals(region))
+        .ifPresent(snapshot -> suspect(snapshot, segment, segment + 1));
+  }
+
+  /** Starts a check of a whole snapshot. */
+  void suspect(Snapshot snapshot) {
+    snapshot.committed().ifPresent(data -> suspect(snapshot, 0, data.segments().length()));
+  }
+
+  private void suspect(Snapshot snapshot, int first, int end) {
+    if (snapshot.status() != Snapshot.Status.AVAILABLE
+        || snapshot.committed().isEmpty()
+        || !mayRun(state(), snapshot.region())) {
+      return;
+    }
+    SnapshotVerificationRange part =
+        SnapshotVerificationRange.of(snapshot.committed().get(), snapshot.digest(), first, end);
+    var check = new CopyTask.Check(List.of(part), Optional.empty(), Optional.empty());
+    TargetId queue = new TargetId(SUSPICION, snapshot.region());
+    Collection<CopyTask> open = state().work().tasksOf(queue);
+    if (open.size() < SUSPICIONS_PER_REGION
+        && open.stream().noneMatch(task -> task.work().equals(check))) {
+      lifecycle().startTask(queue, check);
+    }
+  }
+
+  /**
+   * Applies an agent's report on an integrity check: marks snapshots as damaged or intact, and ends
+   * the task.
+   *
+   * @param operation the running operation that the report names
+   */
+  public void verified(SnapshotsVerified report, Optional<Operation> operation) {
+    Optional<CopyTask> task = state().task(report.head().taskId());
+    if (task.isPresent() && task.get().work() instanceof CopyTask.Check check) {
+      long unchecked = 0;
+      for (SnapshotVerificationRange part : check.snapshots()) {
+        List<SnapshotProblem> problems = record(part.snapshotId(), report);
+        if (problems.isEmpty() && isWhole(part)) {
+          check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
+        }
+        // Count a snapshot that could not be checked only at its first segment, because it may span
+        // several tasks. Always count a scrub's first failure, so that the scrub cannot look
+        // complete.
+        boolean isFirst = unchecked + check.reached().map(Scrub.Pass::unchecked).orElse(0L) == 0;
+        if ((part.firstSegment() == 0 || isFirst)
+            && !problems.isEmpty()
+            && problems.stream().noneMatch(SnapshotProblem::damage)) {
+          unchecked++;
+        }
+      }
+      ended(task.get(), check, unchecked);
+    } else if (operation.isPresent()
+        && operation.get().kind() instanceof Operation.Verification verification) {
+      changes().put(verified(operation.get(), verification, report));
+      task.ifPresent(done -> changes().remove(done.key()));
+    } else {
+      changes().countFenced();
+    }
+  }
+
+  private Operation verified(
+      Operation operation, Operation.Verification verification, SnapshotsVerified report) {
+    boolean isWhole = true;
+    for (SnapshotId id : verification.snapshots()) {
+      isWhole &= finished(id).isPresent();
+      if (record(id, report).isEmpty()) {
+        Instant started = verification.startedAt().orElse(operation.createdAt());
+        passed(id, started);
+        // Only a user's verification clears mismatch reports. A scrub does not, because a hostile
+        // region can claim to pass every check.
+        DigestMismatch.of(state(), id).stream()
+            .filter(mismatch -> !mismatch.since().isAfter(started))
+            .forEach(mismatch -> changes().remove(mismatch.key()));
+      }
+    }
+    if (!isWhole) {
+      return operation.failed(
+          "a disk of the image was deleted, lost or repaired during the check", now());
+    }
+    if (report.problems().isEmpty()
+        && verification.snapshots().stream()
+            .anyMatch(id -> finished(id).flatMap(Snapshot::damage).isPresent())) {
+      return operation.failed("other work found damage during the check; verify it again", now());
+    }
+    if (report.problems().isEmpty()) {
+      return operation.succeeded(
+          "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()), now());
+    }
+    String reasons =
+        UntrustedText.allBy(
+            report.region(), report.problems().stream().map(SnapshotProblem::reason).toList());
+    boolean isDamaged = report.problems().stream().anyMatch(SnapshotProblem::damage);
+    return operation.failed(isDamaged ? DAMAGED.formatted(reasons) : reasons, now());
+  }
+
+  private boolean isWhole(SnapshotVerificationRange part) {
+    return finished(part.snapshotId())
+        .flatMap(Snapshot::wholeCheck)
+        .filter(part::equals)
+        .isPresent();
+  }
+
+  /**
+   * Marks a damaged snapshot as intact after a successful check, but only if the damage was
+   * recorded before the check started. Later damage may be in a block that the check had already
+   * passed.
+   */
+  private void passed(SnapshotId id, Instant started) {
+    finished(id)
+        .filter(
+            snapshot ->
+                snapshot.damage().filter(damage -> !damage.since().isAfter(started)).isPresent())
+        .ifPresent(health()::markIntact);
+  }
+
+  /** Records the damage of one snapshot, if there is any. Returns all its problems. */
+  private List<SnapshotProblem> record(SnapshotId id, SnapshotsVerified report) {
+    List<SnapshotProblem> problems =
+        report.problems().stream().filter(problem -> problem.snapshotId().equals(id)).toList();
+    problems.stream()
+        .filter(SnapshotProblem::damage)
+        .findFirst()
+        .ifPresent(
+            damage ->
+                finished(id)
+                    .ifPresent(
+                        snapshot ->
+                            health().markDamaged(snapshot, damage.reason().by(report.region()))));
+    return problems;
+  }
+
+  private Optional<Snapshot> finished(SnapshotId id) {
+    return state()
+        .snapshot(id)
+        .filter(
+            snapshot ->
+                snapshot.status() == Snapshot.Status.AVAILABLE
+                    || snapshot.status() == Snapshot.Status.DAMAGED);
+  }
+
+  /**
+   * Removes an ended check task, and advances the scrub past the task's snapshots.
+   *
+   * @param unchecked how many of these snapshots could not be checked
+   */
+  public void ended(CopyTask task, CopyTask.Check check, long unchecked) {
+    changes().remove(task.key());
+    check
+        .reached()
+        .ifPresent(
+            pass -> new ScrubScheduler(context).stepEnded(task.region(), pass.skipping(unchecked)));
+  }
+}

@@ -1,0 +1,76 @@
+package io.sealift.coordinator.decision.version;
+
+import io.sealift.coordinator.decision.batch.EngineTime;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.index.TimestampedId;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The work queue of image names for {@link ReplicationReconciler}: names that have changed, and
+ * names that are scheduled for a later time. It is not journaled, so a new owner of the engine
+ * first queues every name with a replication rule. Confined to the engine's thread.
+ */
+public final class ReplicationWorkQueue {
+
+  private static final int AT_ONCE = 100;
+
+  private final Set<ImageNameId> changed = new LinkedHashSet<>();
+  private final Map<ImageNameId, TimestampedId<ImageNameId>> waiting = new HashMap<>();
+  private final NavigableSet<TimestampedId<ImageNameId>> byTime = new TreeSet<>();
+  private boolean knowsAll;
+
+  public void reset() {
+    knowsAll = false;
+  }
+
+  /**
+   * Sets when the name's replication rule is applied next, replacing any earlier schedule.
+   *
+   * @param time an {@link EngineTime}; empty to apply the rule only when the name changes
+   */
+  public void scheduleAt(ImageNameId nameId, Optional<Instant> time) {
+    Optional.ofNullable(waiting.remove(nameId)).ifPresent(byTime::remove);
+    time.map(at -> new TimestampedId<>(at, nameId))
+        .ifPresent(
+            visit -> {
+              waiting.put(nameId, visit);
+              byTime.add(visit);
+            });
+  }
+
+  /**
+   * Removes and returns the image names that are due for reconciliation, the changed ones first.
+   */
+  public List<ImageNameId> next(ClusterState state, Instant time) {
+    if (!knowsAll) {
+      changed.addAll(state.names().withRules());
+      knowsAll = true;
+    }
+    changed.addAll(state.names().takeChanged());
+    List<ImageNameId> next =
+        Stream.concat(
+                changed.stream().limit(AT_ONCE),
+                byTime.stream()
+                    .takeWhile(visit -> !visit.at().isAfter(time))
+                    .map(TimestampedId::id)
+                    .limit(AT_ONCE))
+            .distinct()
+            .toList();
+    for (ImageNameId nameId : next) {
+      changed.remove(nameId);
+      // Schedule a retry, in case the reconciliation of this name fails or is skipped.
+      scheduleAt(nameId, Optional.of(time.plus(ReplicationReconciler.PAUSE)));
+    }
+    return next;
+  }
+}

@@ -1,0 +1,335 @@
+package io.sealift.coordinator.decision.version;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
+import io.sealift.coordinator.rules.AwaitedRegions;
+import io.sealift.coordinator.rules.ReleasableVersions;
+import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnconfirmedImageName;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Releases, withdraws and rolls back the versions of a name. Under a replication rule, {@code
+ * latest} moves only to a version that all required regions have, unless they are absent for too
+ * long, or a user forces it.
+ */
+public record VersionReleaseDecider(DecisionContext context, ImageVersions named)
+    implements Decider {
+  private static final String FIELD = "imageId";
+
+  private List<RegionId> required() {
+    return named.rule().map(rule -> AwaitedRegions.of(state(), rule)).orElse(List.of());
+  }
+
+  private int latest() {
+    return named.latest().map(Version::number).orElse(0);
+  }
+
+  /**
+   * Advances one version to ready or released, as far as the replication rule allows. If no version
+   * can advance, selects the candidate and returns false.
+   */
+  boolean advance(ReplicationPlanner copies) {
+    followSignatures();
+    if (required().stream().anyMatch(region -> Restore.awaitsComparison(state(), region))) {
+      return false;
+    }
+    // If the newest version is marked as skipped, the version that superseded it was deleted. Queue
+    // the skipped version for release again.
+    named
+        .newestFirst()
+        .filter(version -> !named.lacksSignature(version))
+        .findFirst()
+        .filter(newest -> newest.has(Status.SKIPPED))
+        .ifPresent(newest -> ledger().changeStatus(newest, Status.WAITING));
+    ReleasableVersions due = new ReleasableVersions(named, copies.rule());
+    // Advance ready versions first, then the oldest, so that each ready version is released before
+    // the next one becomes ready.
+    Optional<Version> next =
+        due.complete().stream()
+            .filter(version -> due.isAutomatic() || !version.has(Status.READY))
+            .min(
+                Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
+                    .thenComparing(Version::number));
+    if (next.isPresent()) {
+      ledger()
+          .changeStatus(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
+      return true;
+    }
+    List<Version> open =
+        named
+            .newestFirst()
+            .filter(version -> version.has(Status.WAITING) || version.has(Status.CANDIDATE))
+            .toList();
+    int ready =
+        named
+            .newestFirst()
+            .filter(version -> version.has(Status.READY))
+            .findFirst()
+            .map(Version::number)
+            .orElse(0);
+    chooseCandidate(open, Math.max(latest(), ready), copies);
+    return false;
+  }
+
+  /**
+   * Takes the versions without a required signature out of the release queue, and puts back those
+   * that have got one.
+   */
+  void followSignatures() {
+    for (Version version : named.newestFirst().toList()) {
+      if (version.status().isOpen() && named.lacksSignature(version)) {
+        ledger().changeStatus(version, Status.UNSIGNED);
+      } else if (version.has(Status.UNSIGNED) && !named.lacksSignature(version)) {
+        ledger().changeStatus(version, Status.WAITING);
+      }
+    }
+  }
+
+  /**
+   * Selects the candidate, the version to copy for the next release, and skips older versions. The
+   * current candidate is kept when newer versions arrive, because slow links might otherwise never
+   * complete any version. It is replaced only if its copies are stuck until a user acts, or if it
+   * has no source while the newest version has one.
+   */
+  private void chooseCandidate(List<Version> open, int passed, ReplicationPlanner copies) {
+    List<Version> able =
+        open.stream()
+            .filter(version -> version.number() > passed && named.isFinished(version))
+            .toList();
+    Optional<Version> candidate =
+        able.stream()
+            .filter(
+                version ->
+                    version.has(Status.CANDIDATE)
+                        && copies.stuckRegions(version.id(), required()).isEmpty())
+            .filter(
+                version ->
+                    !copies.sources(version.id()).isEmpty()
+                        || copies.sources(able.get(0).id()).isEmpty())
+            .findFirst()
+            .or(() -> able.stream().findFirst());
+    candidate.ifPresent(version -> ledger().changeStatus(version, Status.CANDIDATE));
+    int turn = candidate.map(Version::number).orElse(passed);
+    open.stream()
+        .filter(version -> version.number() < turn)
+        .forEach(version -> ledger().changeStatus(version, Status.SKIPPED));
+  }
+
+  /**
+   * Releases a version at a user's request, or ends its withdrawal.
+   *
+   * @param force true to release it although required regions lack it; all other checks still apply
+   * @throws RefusedException with {@code CONFLICT} if the version is unfinished, lacks a required
+   *     signature or a required region, or a restore awaits its confirmation
+   */
+  public void release(Version version, boolean force) {
+    boolean isUnsigned = !version.has(Status.RELEASED) && named.lacksSignature(version);
+    if ((isUnsigned || !named.isFinished(version)) && version.has(Status.WITHDRAWN)) {
+      endWithdrawal(version.number());
+      return;
+    }
+    if (!named.isFinished(version)) {
+      throw RefusedException.conflict(
+          FIELD, "%s is not finished in any region".formatted(version.id()));
+    }
+    if (isUnsigned && named.rule().orElseThrow().trust().isEmpty()) {
+      ledger().changeStatus(version, Status.WAITING);
+      return;
+    }
+    if (isUnsigned) {
+      throw RefusedException.conflict(FIELD, "no key of its rule has signed it")
+          .remedy("if you have built it", "image sign", version.id(), "FILE");
+    }
+    if (named.rule().isPresent() && version.number() > latest()) {
+      requireConfirmed();
+      if (!named.isComplete(version.id(), List.of())) {
+        throw RefusedException.conflict(FIELD, "no region has a usable copy of " + version.id());
+      }
+      List<RegionId> lacking = named.lacking(version.id(), required());
+      if (lacking.stream().anyMatch(region -> Restore.awaitsComparison(state(), region))) {
+        throw unconfirmed();
+      }
+      if (!lacking.isEmpty() && !force) {
+        String regions = lacking.stream().map(RegionId::value).collect(Collectors.joining(","));
+        throw RefusedException.conflict(
+                FIELD, "%s is not available in %s".formatted(version.id(), regions))
+            .remedy("to release it anyway", "image release", version.id(), "--force");
+      }
+    }
+    endWithdrawal(version.number());
+    bringBack(Version.of(state(), version.id()), Status.RELEASED);
+  }
+
+  /**
+   * Ends the withdrawal of a build for all versions that have it, including deleted ones. Under a
+   * replication rule, these versions wait for their release like new versions.
+   */
+  void endWithdrawal(int number) {
+    new RevocationLog(context).version(named.id().version(number), false);
+    ImageNameRecord record = ImageNameRecord.of(state(), named.id());
+    Stream<Integer> equal =
+        record.withdrawn().stream()
+            .filter(entry -> entry.number() == number)
+            .flatMap(entry -> record.withdrawnAs(entry.build()));
+
+    for (int each : Stream.concat(Stream.of(number), equal).distinct().toList()) {
+      named
+          .find(each)
+          .filter(version -> version.has(Status.WITHDRAWN))
+          .ifPresent(version -> bringBack(version, record.firstStatus()));
+      ledger().noteWithdrawal(named.id().version(each));
+    }
+  }
+
+  private void bringBack(Version version, Status to) {
+    ledger().changeStatus(version, to);
+    named
+        .images(version.id())
+        .map(image -> ImageProfile.of(state(), image.imageId()))
+        .filter(profile -> profile.status() == ImageProfile.Status.DEPRECATED)
+        .toList()
+        .forEach(profile -> changes().put(profile.withStatus(ImageProfile.Status.CURRENT)));
+  }
+
+  void requireConfirmed() {
+    if (UnconfirmedImageName.isHeld(state(), named.id())) {
+      throw unconfirmed();
+    }
+  }
+
+  private static RefusedException unconfirmed() {
+    return RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
+        .remedy("to confirm it", "confirm-restore");
+  }
+
+  void rollBack(Version version, boolean force) {
+    if (version.has(Status.WITHDRAWN)) {
+      return;
+    }
+    if (version.number() < latest()) {
+      throw RefusedException.conflict(
+              FIELD,
+              "a rollback withdraws the latest version, and %s is not the latest"
+                  .formatted(version.id()))
+          .remedy("to go back one version", "image rollback", named.latest().orElseThrow().id());
+    }
+    for (Version equal : withdrawnWith(version)) {
+      // Move `latest` back only if it points to this version. A higher version is not released yet,
+      // for example after a restore.
+      if (equal.number() == latest()) {
+        stepBack(equal, force);
+      }
+      markWithdrawn(equal);
+    }
+  }
+
+  /**
+   * Withdraws a version, and all other versions with the same build.
+   *
+   * @throws RefusedException with {@code CONFLICT} if {@code latest} would move to an incomplete
+   *     version and {@code force} is false, or if an unsigned or unfinished version has the build
+   *     of a valid one
+   */
+  public void withdraw(Version version, boolean force) {
+    for (Version equal : withdrawnWith(version)) {
+      leave(equal, force);
+      markWithdrawn(equal);
+    }
+  }
+
+  private void markWithdrawn(Version version) {
+    ledger().changeStatus(version, Status.WITHDRAWN);
+    new RevocationLog(context).version(version.id(), true);
+  }
+
+  /**
+   * Returns the versions to withdraw together with this one: all with the same build. They are
+   * sorted oldest first, so that {@code latest} never falls back to one of them. Refuses if an
+   * unfinished version would take a finished one with it, because an importer can claim any digest.
+   */
+  private List<Version> withdrawnWith(Version version) {
+    List<Version> equal = named.equalTo(version);
+    Optional<Version> released = equal.stream().filter(named::isReleased).findFirst();
+    if (version.has(Status.UNSIGNED) && released.isPresent()) {
+      throw RefusedException.conflict(
+              FIELD,
+              "%s is unsigned, but has the build of %s, which would be withdrawn too"
+                  .formatted(version.id(), released.get().id()))
+          .remedy("to remove only the unsigned one", "image delete", version.id());
+    }
+    Optional<Version> finished =
+        equal.stream()
+            .filter(other -> named.isFinished(other) && !other.has(Status.WITHDRAWN))
+            .findFirst();
+    if (finished.isPresent() && named.builds(version.id()).findAny().isEmpty()) {
+      throw RefusedException.conflict(
+              FIELD,
+              "%s is unfinished, and only claims the build of %s; cancel its job"
+                  .formatted(version.id(), finished.get().id()))
+          .remedy("or, to withdraw both", "image withdraw", finished.get().id());
+    }
+    return equal;
+  }
+
+  /**
+   * Prepares the move of {@code latest} before a released version is withdrawn or deleted. Under a
+   * rule, {@code latest} must not move to an incomplete version.
+   */
+  void leave(Version version, boolean force) {
+    if (named.rule().isPresent() && version.number() == latest() && !earlier(version).isEmpty()) {
+      stepBack(version, force);
+    }
+  }
+
+  private List<Version> earlier(Version version) {
+    return named
+        .newestFirst()
+        .filter(other -> other.number() < version.number() && named.isReleased(other))
+        .toList();
+  }
+
+  private boolean canFollowRollback(Version version) {
+    return named.images(version.id()).findAny().isPresent()
+        && named.rollbackObstacles(version.id(), required()).isEmpty();
+  }
+
+  /**
+   * Lets {@code latest} fall back to the previous released version, and skips that version only if
+   * no region can use it.
+   */
+  private void stepBack(Version latest, boolean force) {
+    List<Version> earlier = earlier(latest);
+    if (earlier.stream().anyMatch(this::canFollowRollback)) {
+      earlier.stream()
+          .takeWhile(version -> !canFollowRollback(version))
+          .toList()
+          .forEach(version -> ledger().changeStatus(version, Status.SKIPPED));
+    } else if (!force) {
+      throw RefusedException.conflict(
+              FIELD,
+              earlier.isEmpty()
+                  ? "%s has no earlier version that is complete".formatted(latest.id())
+                  : "%s has no earlier version that is complete in %s"
+                      .formatted(
+                          latest.id(),
+                          named.rollbackObstacles(earlier.get(0).id(), required()).stream()
+                              .map(RegionId::value)
+                              .collect(Collectors.joining(","))))
+          .remedy("to withdraw it anyway", "image withdraw", latest.id(), "--force");
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.net.kafka.SiteTokenBucket;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.KeyProtection;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.StoreStatus;
+import io.sealift.security.ticket.TicketVerifier;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the addresses and keys of agents on to all sites. Every site downloads each record, so
+ * only changes are sent, with a rate limit for each region. It reads the directives to learn what
+ * earlier owners of the engine have sent. Thread-safe, if only one thread calls {@link #step}.
+ */
+final class AgentAddressPublisher implements RecordHandler {
+  private static final Logger LOGGER = LoggerFactory.getLogger(AgentAddressPublisher.class);
+
+  /**
+   * The interval between two checks for changed agent addresses. It is short, because a new agent
+   * cannot fetch blocks until its address is known.
+   */
+  static final Duration STEP = Duration.ofMillis(100);
+
+  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+
+  /**
+   * Writes a record to the directives topic, and waits for Kafka's acknowledgement. A null value is
+   * a tombstone.
+   */
+  @FunctionalInterface
+  interface Sender {
+    void send(String key, byte @Nullable [] value) throws IOException, InterruptedException;
+  }
+
+  private final JsonMessageCodec<DirectiveMessage> codec =
+      JsonMessageCodec.lenient(DirectiveMessage.class);
+  private final Map<QualifiedAgentId, AgentAddress> published = new ConcurrentHashMap<>();
+  private final SiteTokenBucket budget = SiteTokenBucket.ofChanges();
+  private final Sender sender;
+
+  // The agents that were seen alive since listensSince. Another agent may be alive, too, because
+  // its registration may not have been read yet.
+  private final Set<QualifiedAgentId> seen = new HashSet<>();
+  private Optional<Instant> listensSince = Optional.empty();
+  private volatile boolean hasCaughtUp;
+
+  AgentAddressPublisher(Sender sender) {
+    this.sender = sender;
+  }
+
+  @Override
+  public void handle(ConsumerRecord<String, byte[]> record) {
+    AgentAddress.agentOf(String.valueOf(record.key()))
+        .ifPresent(name -> read(name, record.value()));
+  }
+
+  private void read(QualifiedAgentId name, byte @Nullable [] value) {
+    try {
+      if (value == null) {
+        published.remove(name);
+      } else if (codec.decode(value) instanceof AgentAddress address) {
+        published.put(name, address);
+      }
+    } catch (MessageFormatException e) {
+      published.remove(name); // Unreadable, so the address will be published again.
+    }
+  }
+
+  @Override
+  public void caughtUp() {
+    hasCaughtUp = true;
+  }
+
+  @Override
+  public void recordsLost(String topic) {
+    published.clear();
+  }
+
+  /**
+   * Publishes the agent addresses that have changed since the last call.
+   *
+   * @param isInCharge whether this coordinator owns the engine, and Kafka answers
+   * @param now the time of the registry's clock
+   */
+  void step(AgentRegistry agents, boolean isInCharge, Instant now) throws InterruptedException {
+    if (!isInCharge || !hasCaughtUp) {
+      seen.clear();
+      listensSince = Optional.empty();
+      return;
+    }
+    listensSince = listensSince.or(() -> Optional.of(now));
+    boolean knowsAll = Duration.between(listensSince.get(), now).abs().compareTo(SILENCE) > 0;
+    Set<QualifiedAgentId> names = new HashSet<>(published.keySet());
+    agents.all().forEach(agent -> names.add(agent.name()));
+    seen.retainAll(names);
+    try {
+      for (QualifiedAgentId name : names) {
+        Optional<AgentAddress> wanted =
+            agents
+                .find(name)
+                .filter(heard -> heard.isWithin(TicketVerifier.MOST_VALIDITY, now))
+                .map(
+                    heard ->
+                        new AgentAddress(
+                            address(heard.agent()),
+                            !heard.isWithin(SILENCE, now) && !heard.isAlive(now)));
+        if (wanted.filter(address -> !address.silent()).isPresent()) {
+          seen.add(name);
+        }
+        if (knowsAll || seen.contains(name) || agents.isRemoved(name.region())) {
+          publish(name, wanted, now);
+        }
+      }
+    } catch (IOException e) {
+      LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("address not published");
+    }
+  }
+
+  // Removing an address is not rate-limited, because a stolen agent key must always stop working.
+  private void publish(QualifiedAgentId name, Optional<AgentAddress> wanted, Instant now)
+      throws IOException, InterruptedException {
+    @Nullable AgentAddress known = published.get(name);
+    if (wanted.isPresent() && !wanted.get().equals(known)) {
+      byte[] value = codec.encode(wanted.get());
+      if (budget.take("addresses of " + name.region(), value.length, now.toEpochMilli())) {
+        sender.send(wanted.get().key(), value);
+        published.put(name, wanted.get());
+      }
+    } else if (wanted.isEmpty() && known != null) {
+      sender.send(known.key(), null);
+      published.remove(name);
+    }
+  }
+
+  /**
+   * Strips a registration down to the fields that other agents need. The store's size is reduced to
+   * a flag that says whether the agent can read its store.
+   */
+  private static AgentRegistered address(AgentRegistered agent) {
+    return new AgentRegistered(
+        agent.agentId(),
+        agent.region(),
+        agent.store(),
+        agent.program(),
+        agent.blockEndpoint(),
+        agent.controlEndpoint(),
+        Optional.empty(),
+        agent.certificateSha256(),
+        agent.grantPublicKey(),
+        agent.signingPublicKey(),
+        0,
+        0,
+        false,
+        0,
+        Long.signum(agent.storeTotalBytes()),
+        "",
+        0,
+        StoreStatus.directory(""),
+        KeyProtection.DEFAULT,
+        Instant.EPOCH,
+        Optional.empty(),
+        agent.others());
+  }
+}

@@ -1,0 +1,362 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.decision.EngineDecider;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.Decision;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.FailureCode;
+import io.sealift.model.TraceParent;
+import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RegionMessageDecoder;
+import io.sealift.net.kafka.SiteTokenBucket;
+import io.sealift.net.kafka.Topics;
+import io.sealift.net.kafka.TraceHeader;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.RegionMessage;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.telemetry.TraceScope;
+import io.sealift.runtime.telemetry.Traces;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the records of the engine's input topics and has them decided. A record that cannot be read
+ * or decided changes nothing, and is copied to the dead letters with the reason. Confined to the
+ * engine's thread.
+ */
+final class InputRecordProcessor {
+  private static final Logger LOGGER = LoggerFactory.getLogger(InputRecordProcessor.class);
+
+  /** The failures after which a task is published again, however often they occur. */
+  private static final Set<FailureCode> HANDED_BACK =
+      Set.of(FailureCode.AGENT_STOPPING, FailureCode.PAUSED, FailureCode.CANCELLED);
+
+  private final RegionMessageDecoder<ReportMessage> reports =
+      RegionMessageDecoder.of(ReportMessage.class);
+  private final RegionMessageDecoder<AgentMessage> agents =
+      RegionMessageDecoder.of(AgentMessage.class);
+  private final SiteTokenBucket records = SiteTokenBucket.ofRecords();
+  private final SiteTokenBucket faults = SiteTokenBucket.ofFaults();
+  private final SiteTokenBucket unasked = SiteTokenBucket.ofChanges();
+  private final JsonMessageCodec<CommandMessage> commands =
+      JsonMessageCodec.whole(CommandMessage.class);
+
+  private final EngineDecider decider;
+  private final CopyRequestReader requests;
+
+  private final RecordAge age;
+  private final EngineMetrics metrics;
+  private final List<ProducerRecord<String, byte[]>> deadLetters = new ArrayList<>();
+  private final InstantSource brokerTime;
+
+  // The commands of the batch with their deadlines, and those that have missed them.
+  private final Map<String, Instant> deadlines = new HashMap<>();
+  private final Set<String> late = new HashSet<>();
+  private final Traces traces = new Traces();
+
+  InputRecordProcessor(
+      EngineDecider decider,
+      RequestAuthenticator authenticator,
+      CoordinatorAudit audits,
+      InstantSource clock,
+      EngineMetrics metrics) {
+    this.decider = decider;
+    this.requests = new CopyRequestReader(decider, authenticator, audits);
+    this.brokerTime = clock;
+    this.age = new RecordAge(clock);
+    this.metrics = metrics;
+  }
+
+  /**
+   * Sets the current end offsets of the input topics. Records before these offsets are backlog, and
+   * later records count as just written.
+   */
+  void readingFrom(Map<TopicPartition, Long> ends) {
+    age.readingFrom(ends);
+  }
+
+  Decision decision(ConsumerRecord<String, byte[]> record, Changes changes, Instant now) {
+    return new Decision(
+        RecordKey.place(record),
+        () -> inItsTrace(record, changes, () -> decide(record, changes, now)),
+        reason -> inItsTrace(record, changes, () -> giveUp(record, changes, reason, now)));
+  }
+
+  private void inItsTrace(ConsumerRecord<String, byte[]> record, Changes changes, Runnable work) {
+    Optional<TraceParent> trace = trace(record);
+    changes.causedBy(trace);
+    trace.ifPresentOrElse(its -> TraceScope.run(its, work), work);
+    changes.causedBy(Optional.empty());
+  }
+
+  // Returns the record's tracing context. A copy request gets a new span; commands and reports use
+  // their sender's span.
+  private Optional<TraceParent> trace(ConsumerRecord<String, byte[]> record) {
+    String header = TraceHeader.text(record.headers());
+    return switch (record.topic()) {
+      case Topics.COPY_REQUESTS -> Optional.of(traces.next(header));
+      case Topics.COMMANDS -> TraceParent.parse(header).or(() -> Optional.of(traces.begin()));
+      default -> TraceParent.parse(header);
+    };
+  }
+
+  private void decide(ConsumerRecord<String, byte[]> record, Changes changes, Instant now) {
+    try {
+      switch (record.topic()) {
+        case Topics.COMMANDS -> command(record, changes, now);
+        case Topics.COPY_REQUESTS -> requests.decide(record, changes, now);
+        default -> site(record, changes, now);
+      }
+    } catch (MessageFormatException e) {
+      unreadable(record, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void command(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+      throws MessageFormatException {
+    if (record.value() == null) {
+      return; // A command sender wrote this empty record to learn the broker's time.
+    }
+    Instant deadline = CommandDeadline.of(record).orElse(Instant.MAX);
+    if (late.contains(RecordKey.place(record))
+        || deadline.isBefore(Instant.ofEpochMilli(record.timestamp()))
+        || age.of(record).compareTo(KafkaCommandSender.TIMEOUT) > 0) {
+      // The sender has already told its client that the command was not decided, so it must not be
+      // decided now.
+      LOGGER
+          .atWarn()
+          .addKeyValue("topic", record.topic())
+          .addKeyValue("partition", record.partition())
+          .addKeyValue("offset", record.offset())
+          .log("command arrived too late, ignored");
+      return;
+    }
+    deadlines.put(RecordKey.place(record), deadline);
+    try {
+      decider.command(changes, command(record), now);
+    } catch (MessageFormatException e) {
+      UnsupportedInputHandler.refuseCommand(record.value(), e, changes);
+    }
+  }
+
+  /** Returns the earliest deadline of the batch's commands. */
+  Instant deadline() {
+    return deadlines.values().stream().min(Comparator.naturalOrder()).orElse(Instant.MAX);
+  }
+
+  /**
+   * Makes the next try of a refused batch ignore the commands that have missed their deadlines, and
+   * returns whether there are any. The check uses the current estimate of the brokers' time,
+   * because their clock may have been corrected between two appends.
+   */
+  boolean dropLate() {
+    Instant now = brokerTime.instant();
+    return late.addAll(
+        deadlines.keySet().stream().filter(place -> now.isAfter(deadlines.get(place))).toList());
+  }
+
+  private void unreadable(ConsumerRecord<String, byte[]> record, String reason) {
+    deadLetters.add(DeadLetter.of(record, reason));
+    LOGGER
+        .atWarn()
+        .addKeyValue("topic", record.topic())
+        .addKeyValue("partition", record.partition())
+        .addKeyValue("offset", record.offset())
+        .addKeyValue("reason", reason)
+        .log("unreadable record set aside");
+    // A bad copy request raises no alert: its user learns of the refusal from an event, and
+    // corrects it.
+    if (!record.topic().equals(Topics.COPY_REQUESTS)) {
+      metrics.setAside();
+    }
+  }
+
+  /** Refuses a record that could not be decided, and informs its sender. */
+  private void giveUp(
+      ConsumerRecord<String, byte[]> record, Changes changes, String reason, Instant now) {
+    deadLetters.add(DeadLetter.of(record, reason));
+    if (record.topic().equals(Topics.COPY_REQUESTS)) {
+      requests.giveUp(record, changes, reason, now);
+    } else if (record.topic().equals(Topics.COMMANDS)) {
+      try {
+        decider.failCommand(changes, command(record), reason);
+      } catch (MessageFormatException e) {
+        throw new IllegalStateException("a command was read before, and cannot be read now", e);
+      }
+    }
+  }
+
+  private CommandMessage command(ConsumerRecord<String, byte[]> record)
+      throws MessageFormatException {
+    byte @Nullable [] value = record.value();
+    if (value == null) {
+      throw new MessageFormatException("record has no value");
+    }
+    return commands.decode(value);
+  }
+
+  /**
+   * Decides a record from an agent, or skips it if the region has exceeded its rate limit. Skipping
+   * is safe: agents repeat their own messages, and the engine publishes a task again if no report
+   * arrives.
+   */
+  @SuppressWarnings("checkstyle:IllegalCatch") // Rate-limits exceptions caused by a site.
+  private void site(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+      throws MessageFormatException {
+    if (!records.admits(record)) {
+      metrics.setAside();
+      return;
+    }
+    if (Region.of(changes.state(), Topics.regionOf(record.topic()))
+        .filter(Region::isRemoved)
+        .isPresent()) {
+      return;
+    }
+    Changes.Savepoint before = changes.savepoint();
+    try {
+      fromSite(record, changes, now);
+    } catch (MessageFormatException | RuntimeException e) {
+      if (faults.take(record.topic(), 1, record.timestamp())) {
+        throw e;
+      }
+      changes.undo(before);
+      metrics.setAside();
+    }
+  }
+
+  private void fromSite(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+      throws MessageFormatException {
+    try {
+      if (record.topic().startsWith(Topics.ALL_AGENTS)) {
+        agent(record, changes, now);
+      } else {
+        report(reports.decode(record), changes, now);
+      }
+    } catch (MessageFormatException e) {
+      UnsupportedInputHandler.asFailure(record, e)
+          .ifPresent(failed -> report(failed, changes, now));
+    }
+  }
+
+  private void report(ReportMessage message, Changes changes, Instant now) {
+    if (advancesWork(message, changes.state())) {
+      decider.report(changes, message, now);
+    } else {
+      unasked(message, changes, () -> decider.report(changes, message, now));
+    }
+  }
+
+  /**
+   * Whether the report advances work that users have requested. Such a report is not rate-limited,
+   * because that work bounds its effects.
+   */
+  private static boolean advancesWork(ReportMessage message, ClusterState state) {
+    if (message instanceof ReportMessage.KeyChanged changed) {
+      return state.operation(changed.head().jobId()).isPresent();
+    }
+    if (message instanceof ReportMessage.AttemptFailed failed) {
+      return !HANDED_BACK.contains(failed.code());
+    }
+    return message instanceof ReportMessage.AttemptReport
+        || message instanceof ReportMessage.AttemptsRunning;
+  }
+
+  private void agent(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+      throws MessageFormatException {
+    if (record.value() == null) {
+      decider.agentLeft(RegionMessageDecoder.agent(record));
+      return;
+    }
+    Duration recordAge = age.of(record);
+    AgentMessage message = agents.decode(record);
+    if (message instanceof AgentMessage.AgentRegistered agent) {
+      var seen = agent.seen();
+      // Check an agent's claim that it has seen journal records which are now missing. This is
+      // rate-limited, because even a forged claim costs a signature check.
+      if (seen.isPresent()
+          && JournalRevision.history(changes.state()).lacks(seen.get().position())
+          && faults.take("positions of " + agent.region(), 1, record.timestamp())) {
+        decider.positionShown(changes, agent.region(), seen.get(), now);
+      }
+    }
+    if (message instanceof AgentMessage.StoreOffered offer) {
+      unasked(offer, changes, () -> decider.storeOffered(changes, offer, now));
+    } else if (message instanceof AgentMessage.LinksProbed links) {
+      decider.roster().probed(links);
+    } else if (message instanceof AgentMessage.AgentRegistered registered
+        // Old registrations are skipped: after a pause, the topic contains those of agents that
+        // stopped long ago.
+        && recordAge.compareTo(registered.silence()) <= 0
+        && decider.acceptsStore(changes, registered, now)
+        // Rate-limit new agents, because each one makes the engine resend the region's directives.
+        && (decider.roster().has(registered.name(), changes.time())
+            || pays(registered, record.value().length, changes))) {
+      if (!decider.roster().has(registered.name(), changes.time())) {
+        unasked(registered, changes, () -> decider.agentJoined(changes, registered.region(), now));
+      }
+      decider.agentRegistered(registered, changes.time().minus(recordAge));
+    }
+  }
+
+  /**
+   * Decides an unsolicited message if its region's token bucket is not empty, and charges the
+   * bucket for the bytes that the decision writes to the journal.
+   */
+  private void unasked(RegionMessage message, Changes changes, Runnable decision) {
+    Changes.Savepoint before = changes.savepoint();
+    if (pays(message, 0, changes)) {
+      decision.run();
+      long bytes =
+          changes.written(before).mapToLong(entity -> JournalCodec.encode(entity).length).sum();
+      boolean unused = pays(message, bytes, changes);
+    }
+  }
+
+  // Takes bytes from the region's token bucket for this message type. Each type has a separate
+  // bucket, so that large store listings cannot block an agent's startup messages.
+  private boolean pays(RegionMessage message, long bytes, Changes changes) {
+    String spender = StrictJson.nameOf(message.getClass()) + " of " + message.region();
+    return unasked.take(spender, bytes, changes.time().toEpochMilli());
+  }
+
+  List<ProducerRecord<String, byte[]>> deadLetters() {
+    return List.copyOf(deadLetters);
+  }
+
+  /** Writes the requests of the batch to the audit log, after the journal has stored the batch. */
+  void appended() {
+    deadlines.clear();
+    late.clear();
+    deadLetters.clear();
+    requests.audit();
+  }
+
+  /** Discards the results of a batch that was undone. */
+  void undo() {
+    deadlines.clear();
+    deadLetters.clear();
+    requests.forget();
+  }
+}

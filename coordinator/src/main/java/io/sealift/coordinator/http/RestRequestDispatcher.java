@@ -1,0 +1,246 @@
+package io.sealift.coordinator.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sealift.coordinator.account.Authenticator.ReplayEffect;
+import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.http.RequestHead.BodyFormat;
+import io.sealift.coordinator.http.RequestPipeline.ErrorResponse;
+import io.sealift.coordinator.http.RestAuthenticator.Access;
+import io.sealift.coordinator.http.RestAuthenticator.Caller;
+import io.sealift.model.AccessRight;
+import io.sealift.model.IdSource;
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.protocol.api.ErrorJson;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.StrictJson;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs the endpoints of the REST API. No body is read before the signature of the head was checked.
+ */
+record RestRequestDispatcher(
+    RequestPipeline pipeline, RestAuthenticator authenticator, IdSource ids) {
+  private static final String REQUEST_TOKEN = "requestToken";
+
+  /**
+   * The requests that an endpoint accepts.
+   *
+   * @param action method and path, as the audit log names them
+   */
+  record EndpointSpec(Access access, int maxBodyBytes, Set<String> query, String action) {}
+
+  void handle(
+      HttpServerRequest request,
+      Map<String, String> path,
+      EndpointSpec spec,
+      RouteHandler endpoint) {
+    HttpExchange exchange = pipeline.begin(request, ids.next());
+    Map<String, String> query;
+    RequestHead head;
+    try {
+      head = RequestHead.of(exchange, BodyFormat.JSON, spec.maxBodyBytes());
+      Set<String> known = new HashSet<>(spec.query());
+      if (Permissions.allowsImpersonation(spec.action())) {
+        known.add(Impersonation.PARAMETER);
+      }
+      query = head.query().only(known);
+    } catch (RefusedException e) {
+      pipeline.write(exchange, response(exchange, e.refusal()));
+      return;
+    }
+    pipeline.handle(
+        exchange,
+        spec.action(),
+        (workers, audit) -> {
+          if (!head.isLook()) {
+            audit.markAsChange();
+          }
+          path.forEach(audit::addIds);
+          return run(new Request(exchange, head, spec, workers, audit), path, query, endpoint);
+        },
+        failure -> {
+          Refusal refusal = RequestPipeline.refusal(exchange, failure);
+          return new ErrorResponse(refusal.code().name(), response(exchange, refusal));
+        });
+  }
+
+  private record Request(
+      HttpExchange exchange,
+      RequestHead head,
+      EndpointSpec spec,
+      Executor workers,
+      RequestAudit audit) {}
+
+  private CompletionStage<Response> run(
+      Request request, Map<String, String> path, Map<String, String> query, RouteHandler endpoint) {
+    HttpExchange exchange = request.exchange();
+    RequestAudit audit = request.audit();
+    Caller sender =
+        authenticator.authenticate(exchange, request.head(), request.spec().access(), audit);
+    authenticator.requireInScope(sender, path, audit);
+    authenticator.renewedCookie(sender).ifPresent(cookie -> renew(exchange, cookie));
+    return pipeline
+        .body(exchange, length -> {})
+        .thenComposeAsync(body -> admitted(request, sender, body), request.workers())
+        // Switch back to a worker thread, because the replay check may complete on a Kafka thread.
+        .thenComposeAsync(
+            admitted ->
+                answer(call(admitted, request, path, query), endpoint)
+                    .thenApply(response -> whileAccepted(admitted.caller(), response)),
+            request.workers())
+        .thenApply(
+            response -> {
+              if (response instanceof Response.Json json) {
+                audit.addResponse(json.body());
+              }
+              return response;
+            });
+  }
+
+  /** Runs the endpoint, and adapts the command that a refusal suggests to the caller's rights. */
+  private static CompletionStage<Response> answer(RestCall call, RouteHandler endpoint) {
+    return CompletableFuture.completedFuture(call)
+        .thenCompose(endpoint::handle)
+        .exceptionallyCompose(
+            failure -> {
+              if (RequestPipeline.unwrap(failure) instanceof RefusedException refused
+                  && refused.refusal().remedy().isPresent()) {
+                Remedy remedy = refused.refusal().remedy().get();
+                throw new RefusedException(
+                    refused
+                        .refusal()
+                        .with(Permissions.remedyFor(call.identity(), call.account(), remedy)));
+              }
+              return CompletableFuture.failedFuture(failure);
+            });
+  }
+
+  private record AdmittedRequest(Caller caller, Buffer body) {}
+
+  private CompletionStage<AdmittedRequest> admitted(Request request, Caller sender, Buffer body) {
+    byte[] bytes = body.getBytes();
+    RequestAudit audit = request.audit();
+    authenticator.requireSignedBody(request.head(), sender, bytes);
+    authenticator.requireStillAccepted(sender);
+    JsonNode fields = request.head().isLook() ? MissingNode.getInstance() : fields(bytes);
+    if (request.spec().access() == Access.SIGN_IN) {
+      return authenticator
+          .signIn(request.exchange(), bytes, audit)
+          .thenApply(caller -> new AdmittedRequest(caller, body));
+    }
+    audit.addIds(fields);
+    if (sender.authentication().isEmpty()) {
+      return CompletableFuture.completedFuture(new AdmittedRequest(sender, body));
+    }
+    // Reads and requests with an idempotency token are harmless to replay, so they need not wait
+    // for the cluster-wide replay check.
+    ReplayEffect effect =
+        request.head().isLook() || fields.has(REQUEST_TOKEN)
+            ? ReplayEffect.NONE
+            : ReplayEffect.SOME;
+    return pipeline
+        .checkReplay(sender.authentication().get(), effect, audit)
+        .thenApply(authentication -> new AdmittedRequest(sender, body));
+  }
+
+  // Parses the body as JSON. Returns a missing node for a malformed body, which the endpoint
+  // refuses later.
+  private static JsonNode fields(byte[] body) {
+    try {
+      return StrictJson.mapper().readTree(body);
+    } catch (IOException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private RestCall call(
+      AdmittedRequest admitted,
+      Request request,
+      Map<String, String> path,
+      Map<String, String> query) {
+    Caller caller = admitted.caller();
+    Map<String, String> own = new HashMap<>(query);
+    own.keySet().retainAll(request.spec().query());
+    RestCall call =
+        new RestCall(
+            caller.identity(),
+            caller.identity().account(),
+            AccessRight.accessKey(caller.identity().accessKeyId()),
+            caller.session(),
+            request.exchange(),
+            path,
+            own,
+            admitted.body(),
+            request.audit(),
+            pipeline.services());
+    return Impersonation.forOwner(call, Optional.ofNullable(query.get(Impersonation.PARAMETER)));
+  }
+
+  /** Ends an event stream when its access key, token or session becomes invalid. */
+  private Response whileAccepted(Caller caller, Response response) {
+    return response instanceof Response.Events events
+        ? new Response.Events(
+            events.account(),
+            () -> authenticator.isStillAccepted(caller) ? events.source().get() : Optional.empty())
+        : response;
+  }
+
+  private static void renew(HttpExchange exchange, String cookie) {
+    exchange
+        .context()
+        .runOnContext(ignored -> exchange.request().response().putHeader("set-cookie", cookie));
+  }
+
+  void refuse(HttpServerRequest request, Refusal refusal) {
+    HttpExchange exchange = pipeline.begin(request, ids.next());
+    pipeline.write(exchange, response(exchange, refusal));
+  }
+
+  /**
+   * Adds upgrade advice to a refusal that a newer client's unknown path or field may have caused.
+   * Otherwise the user would suspect a missing object or a typo.
+   */
+  private static Refusal forNewerClient(Refusal refusal, String advice) {
+    boolean mayBeNew =
+        switch (refusal.code()) {
+          case INVALID, METHOD_NOT_ALLOWED -> refusal.reason().publishedName().isEmpty();
+          case NOT_FOUND -> refusal.field().equals("path");
+          default -> false;
+        };
+    return mayBeNew
+        ? new Refusal(
+            RefusalReason.INVALID,
+            refusal.field(),
+            List.of(refusal.text() + advice),
+            refusal.remedy())
+        : refusal;
+  }
+
+  private static Response response(HttpExchange exchange, Refusal plain) {
+    Refusal refusal =
+        ReleaseHeader.advice("the head office", exchange.request().getHeader(ReleaseHeader.NAME))
+            .map(advice -> forNewerClient(plain, advice))
+            .orElse(plain);
+    int status = refusal.code().status();
+    return new Response.Json(
+        status,
+        ErrorJson.of(refusal, exchange.requestId()),
+        status == 401 ? Map.of("www-authenticate", "ACS3-HMAC-SHA256, Bearer") : Map.of());
+  }
+}

@@ -1,0 +1,219 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.coordinator.account.Permissions;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.Problem.Severity;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.TextSanitizer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A problem as a check reports it, with the callers that may see it. Unless the check says
+ * otherwise, its severity is {@code NEEDS_PERSON}, and only administrators see it. Guarded by its
+ * {@link ProblemMonitor}.
+ */
+final class ProblemFinding {
+  final ProblemCode code;
+  private final String subject;
+  private final String message;
+  private Severity severity = Severity.NEEDS_PERSON;
+  private Predicate<CallerIdentity> audience = caller -> false;
+  private final List<Predicate<ProblemFinding>> parts = new ArrayList<>();
+  private Function<ProblemFinding, Optional<String>> wording = cause -> Optional.empty();
+  private String detail = "";
+  private String secret = "";
+  private boolean cutsOff;
+  private boolean isDated;
+  private Optional<Instant> until = Optional.empty();
+  private Instant since = Instant.MAX;
+  private Optional<Remedy> remedy = Optional.empty();
+  private Optional<RegionId> region = Optional.empty();
+  private Optional<AccountId> owner = Optional.empty();
+  private Optional<String> image = Optional.empty();
+
+  /**
+   * Creates a finding.
+   *
+   * @param subject identifies the affected object; it must stay the same while the problem lasts
+   * @param message the headline, which must not quote untrusted text. It must describe a state,
+   *     because clients append a phrase like "since 08:50"
+   */
+  ProblemFinding(ProblemCode code, Object subject, String message) {
+    this.code = code;
+    this.subject = subject.toString();
+    this.message = message;
+  }
+
+  ProblemFinding warning() {
+    severity = Severity.WARNING;
+    return this;
+  }
+
+  ProblemFinding shownTo(Predicate<CallerIdentity> callers) {
+    audience = callers;
+    return this;
+  }
+
+  ProblemFinding detail(String sentences) {
+    detail = sentences;
+    return this;
+  }
+
+  /** Adds a sentence that only administrators may read. */
+  ProblemFinding forAdministrators(String sentence) {
+    secret = " " + sentence;
+    return this;
+  }
+
+  /**
+   * Declares which other findings can explain this problem. Call it once per independent aspect,
+   * such as each region that a release waits for. The problem is listed under its causes only if
+   * every aspect has one.
+   */
+  ProblemFinding causedBy(Predicate<ProblemFinding> causes) {
+    parts.add(causes);
+    return this;
+  }
+
+  List<Predicate<ProblemFinding>> parts() {
+    return parts;
+  }
+
+  /**
+   * Sets a text that replaces the message and the detail when this finding is listed under a cause.
+   */
+  ProblemFinding wordedBelow(Function<ProblemFinding, Optional<String>> byCause) {
+    wording = byCause;
+    return this;
+  }
+
+  /**
+   * Marks this problem as a reason for agents to be offline: the agents of its region, or all
+   * agents if it has no region.
+   */
+  ProblemFinding cuttingOff() {
+    cutsOff = true;
+    return this;
+  }
+
+  boolean cutsOff(RegionId where) {
+    return cutsOffAll() || (cutsOff && isIn(where));
+  }
+
+  boolean cutsOffAll() {
+    return cutsOff && region.isEmpty();
+  }
+
+  boolean isIn(RegionId where) {
+    return region.equals(Optional.of(where));
+  }
+
+  ProblemFinding until(Optional<Instant> end) {
+    until = end;
+    return this;
+  }
+
+  /** Sets when the problem began. Of several calls, the earliest time wins. */
+  ProblemFinding since(Instant time) {
+    since = time.isBefore(since) && !isDated ? time : since;
+    return this;
+  }
+
+  /**
+   * Sets the problem's start time, and ignores later calls of {@link #since(Instant)}. Used when a
+   * problem enters a new stage, as when an expiring certificate expires.
+   */
+  ProblemFinding exactlySince(Instant time) {
+    since = time;
+    isDated = true;
+    return this;
+  }
+
+  Instant since() {
+    return since;
+  }
+
+  ProblemFinding remedy(Remedy command) {
+    remedy = Optional.of(command);
+    return this;
+  }
+
+  ProblemFinding in(RegionId where) {
+    region = Optional.of(where);
+    return this;
+  }
+
+  ProblemFinding ownedBy(AccountId account, Optional<String> imageName) {
+    owner = Optional.of(account);
+    image = imageName;
+    return this;
+  }
+
+  String identity() {
+    return code + " " + subject;
+  }
+
+  boolean isShownTo(CallerIdentity caller) {
+    // Hide an account's problems from access keys with the seed scope, because the texts reveal
+    // versions and jobs.
+    return caller.role() == AccountRole.ADMINISTRATOR
+        || (audience.test(caller) && !(caller.onlySeeds() && owner.isPresent()));
+  }
+
+  /**
+   * Returns the problem as this caller sees it. The problems that it causes are listed below it,
+   * the most urgent first, and can raise its severity.
+   */
+  Problem seenBy(CallerIdentity caller, List<ProblemFinding> consequences) {
+    String headline = HeadlineShortener.fitted(message);
+    String whole =
+        (headline.equals(message) ? "" : message + ". ")
+            + detail
+            + (caller.role() == AccountRole.ADMINISTRATOR ? secret : "");
+    boolean isUrgent = consequences.stream().anyMatch(one -> one.severity == Severity.NEEDS_PERSON);
+    AccountId account = owner.orElse(caller.account());
+    boolean isOwn = account.equals(caller.account());
+    String printable = TextSanitizer.printable(whole.strip());
+    return new Problem(
+        code.name(),
+        subject,
+        OpenEnum.of(isUrgent ? Severity.NEEDS_PERSON : severity),
+        TextSanitizer.printable(headline),
+        printable.isEmpty() ? Optional.empty() : Optional.of(printable),
+        since,
+        until,
+        remedy.map(own -> Permissions.remedyFor(caller, account, own)),
+        region,
+        image.map(name -> isOwn ? name : account + "/" + name),
+        consequences.stream()
+            .sorted(Comparator.comparing(one -> one.severity))
+            .map(one -> one.below(this, caller))
+            .toList());
+  }
+
+  private Problem.Consequence below(ProblemFinding cause, CallerIdentity caller) {
+    Problem own = seenBy(caller, List.of());
+    Optional<String> words = wording.apply(cause);
+    return new Problem.Consequence(
+        own.code(),
+        subject,
+        words.orElse(own.message()),
+        words.isEmpty() ? own.detail() : Optional.empty(),
+        until,
+        // Drop the advice to read an offline site's log, because the cause is already known.
+        code == ProblemCode.NO_AGENT ? Optional.empty() : own.remedy(),
+        region,
+        own.image());
+  }
+}

@@ -1,0 +1,209 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.query.ImageNameReader;
+import io.sealift.coordinator.rules.AwaitedRegions;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.rules.ReplicationPlanner.Blocked;
+import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Remedy;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The problems of an account's replication rules and releases. Other accounts do not see them. */
+record ReplicationRuleChecks(
+    ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
+  private static final int MOST_REASONS = 3;
+
+  /**
+   * Returns the problems of one replication rule, or empty if it has none: the newest version that
+   * cannot be copied without manual action, a blocked release, and a missing signature.
+   */
+  Optional<List<ProblemFinding>> check(ImageVersions named, RetainedVersions kept) {
+    ReplicationPlanner copies =
+        ImageNameReader.copies(named, named.rule().orElseThrow(), policy, agents, now);
+    List<ProblemFinding> found = new ArrayList<>();
+    for (VersionId version : kept.wanted().stream().sorted(Comparator.reverseOrder()).toList()) {
+      var stuck = copies.stuckRegions(version, kept.awaited(version));
+      if (!stuck.isEmpty()) {
+        found.add(stuckRule(version, stuck, named));
+        break;
+      }
+    }
+    kept.wanted().stream()
+        .filter(version -> Version.of(state, version).has(Version.Status.CANDIDATE))
+        .findFirst()
+        .flatMap(candidate -> blockedRelease(candidate, copies))
+        .ifPresent(found::add);
+    SignatureChecks.of(named).ifPresent(found::add);
+    return found.isEmpty() ? Optional.empty() : Optional.of(found);
+  }
+
+  private Optional<ProblemFinding> blockedRelease(VersionId version, ReplicationPlanner copies) {
+    List<RegionId> lacking =
+        copies.named().lacking(version, AwaitedRegions.of(state, copies.rule()));
+    Map<RegionId, Blocked> late = new TreeMap<>();
+    List<RegionId> sources = holders(version, copies.named());
+    boolean areAllOffline =
+        !sources.isEmpty()
+            && sources.stream().allMatch(source -> RegionAbsence.of(state, source).isPresent());
+    Optional<Blocked> noSource =
+        areAllOffline
+            ? Optional.of(new Blocked("each region that has it is offline", false))
+            : Optional.empty();
+    for (RegionId region : lacking) {
+      copies
+          .releaseBlocker(version, region)
+          .or(() -> noSource)
+          .ifPresent(why -> late.put(region, why));
+    }
+    late.keySet().removeAll(copies.stuckRegions(version, List.copyOf(late.keySet())).keySet());
+    if (late.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Instant> ends =
+        late.keySet().stream().flatMap(region -> copies.waitEnd(region).stream()).toList();
+    ProblemFinding finding =
+        ofRule(ProblemCode.RELEASE_BLOCKED, "waits for", version, late)
+            .until(
+                ends.size() == late.size()
+                    ? ends.stream().max(Comparator.naturalOrder())
+                    : Optional.empty())
+            .wordedBelow(
+                cause ->
+                    cause.code == ProblemCode.NO_AGENT
+                        ? Optional.of(version + " waits for it")
+                        : Optional.empty())
+            .remedy(Remedy.of("to release it now", "image release", version, "--force"));
+    late.keySet().forEach(region -> finding.causedBy(whyLate(version, region, copies)));
+    return Optional.of(finding);
+  }
+
+  private Predicate<ProblemFinding> whyLate(
+      VersionId version, RegionId region, ReplicationPlanner copies) {
+    if (copies.absence(version, region).isPresent()) {
+      return anyOf(route(region).map(hop -> RootCauseAnalysis.in(hop, ProblemCode.NO_AGENT)));
+    }
+    if (copies.switchedOff(region).isPresent()) {
+      return RootCauseAnalysis.NONE;
+    }
+    List<RegionId> sources = holders(version, copies.named());
+    boolean hasNoOther = sources.size() == 1 || copies.sources(version).isEmpty();
+    return anyOf(
+            route(region)
+                .map(
+                    hop ->
+                        RootCauseAnalysis.outageOf(hop)
+                            .or(
+                                RootCauseAnalysis.in(
+                                    hop, ProblemCode.SITE_CANNOT_WRITE, ProblemCode.LINK_CLOSED))))
+        .or(
+            hasNoOther
+                ? anyOf(sources.stream().map(RootCauseAnalysis::outageOf))
+                : RootCauseAnalysis.NONE)
+        .or(
+            Restore.awaitsComparison(state, region)
+                ? RootCauseAnalysis.any(ProblemCode.RESTORE_COMPARING)
+                : RootCauseAnalysis.NONE);
+  }
+
+  /**
+   * Creates the problem for a replication rule that is stuck until a user acts. It is never
+   * attributed to an offline site, because the rule stays stuck when the site returns.
+   */
+  private ProblemFinding stuckRule(
+      VersionId version, Map<RegionId, Blocked> stuck, ImageVersions named) {
+    Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
+    ProblemFinding finding =
+        ofRule(ProblemCode.RULE_STUCK, "cannot reach", version, stuck)
+            .remedy(stuck.values().iterator().next().remedy().orElse(seeAll));
+    for (RegionId region : stuck.keySet()) {
+      Optional<Image> there =
+          named.in(version, region).filter(image -> !ImageVersions.isFailedOrLost(image));
+      boolean lacksKey =
+          there.stream()
+              .flatMap(image -> image.disks(state))
+              .anyMatch(disk -> UnusableReason.lacksKey(state, disk));
+      finding.causedBy(
+          there.isEmpty()
+              ? anyOf(
+                  route(region)
+                      .map(
+                          hop ->
+                              RootCauseAnalysis.in(
+                                  hop, ProblemCode.KEY_RING_MISSING, ProblemCode.STORE_UNKNOWN)))
+              : RootCauseAnalysis.in(region, ProblemCode.KEY_RING_MISSING)
+                  .or(
+                      lacksKey
+                          ? RootCauseAnalysis.in(region, ProblemCode.KEY_RING_OUTDATED)
+                          : RootCauseAnalysis.NONE));
+    }
+    return finding;
+  }
+
+  private static List<RegionId> holders(VersionId version, ImageVersions named) {
+    return named
+        .images(version)
+        .filter(image -> image.status() == ImageStatus.AVAILABLE)
+        .map(Image::region)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the region and its hubs. */
+  private Stream<RegionId> route(RegionId region) {
+    return Stream.concat(
+        Stream.of(region), RegionSettings.of(state, region).via().stream().flatMap(this::route));
+  }
+
+  private static Predicate<ProblemFinding> anyOf(Stream<Predicate<ProblemFinding>> causes) {
+    return causes.reduce(RootCauseAnalysis.NONE, Predicate::or);
+  }
+
+  private ProblemFinding ofRule(
+      ProblemCode code, String verb, VersionId version, Map<RegionId, Blocked> stuck) {
+    ImageNameId nameId = version.nameId();
+    String where =
+        stuck.size() > 1 ? stuck.size() + " regions" : stuck.keySet().iterator().next().value();
+    // List the reasons of offline sites last, because their outages are reported separately.
+    String reasons =
+        stuck.entrySet().stream()
+            .sorted(
+                Comparator.comparing(
+                    one -> RegionAbsence.onRouteTo(state, one.getKey()).findAny().isPresent()))
+            .limit(MOST_REASONS)
+            .map(one -> "In %s: %s.".formatted(one.getKey(), one.getValue().reason()))
+            .collect(Collectors.joining(" "));
+    return new ProblemFinding(code, nameId, "%s %s %s".formatted(version, verb, where))
+        .detail(reasons)
+        .ownedBy(nameId.account(), Optional.of(nameId.name()))
+        // Callers who may push see this problem for any region, because they wait for the release.
+        // Read-only callers see it only if their scope covers the affected regions.
+        .shownTo(
+            caller ->
+                caller.account().equals(nameId.account())
+                    && caller.covers(nameId)
+                    && (caller.mayChange() || stuck.keySet().stream().allMatch(caller::covers)));
+  }
+}

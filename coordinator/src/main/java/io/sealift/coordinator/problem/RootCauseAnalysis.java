@@ -1,0 +1,86 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Problem;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Groups findings under their root causes, so that one cause shows as one problem. Each finding
+ * declares its possible causes with {@link ProblemFinding#causedBy}. It is listed under them only
+ * if they explain it completely, so an offline site never hides a second reason.
+ */
+final class RootCauseAnalysis {
+  /** Matches no finding. It marks a part of a problem that no other finding can explain. */
+  static final Predicate<ProblemFinding> NONE = any -> false;
+
+  private RootCauseAnalysis() {}
+
+  /** Matches the findings with these codes, in any region. */
+  static Predicate<ProblemFinding> any(ProblemCode... codes) {
+    return finding -> List.of(codes).contains(finding.code);
+  }
+
+  static Predicate<ProblemFinding> in(RegionId region, ProblemCode... codes) {
+    return finding -> finding.isIn(region) && List.of(codes).contains(finding.code);
+  }
+
+  /** Matches the findings because of which a region can neither send nor receive an image. */
+  static Predicate<ProblemFinding> outageOf(RegionId region) {
+    return in(
+        region,
+        ProblemCode.NO_AGENT,
+        ProblemCode.PROGRAM_TOO_NEW,
+        ProblemCode.STORE_MISSING,
+        ProblemCode.STORE_UNAVAILABLE,
+        ProblemCode.KEYS_UNAVAILABLE,
+        ProblemCode.KEY_RING_MISSING);
+  }
+
+  /**
+   * Groups the findings into one problem per root cause, which lists the findings that it causes.
+   *
+   * @param visible the findings that the caller may see. They are filtered before grouping, so that
+   *     none disappears under a cause that the caller may not see
+   */
+  static List<Problem> fold(List<ProblemFinding> visible, CallerIdentity caller) {
+    Map<ProblemFinding, List<ProblemFinding>> byCause = new HashMap<>();
+    for (ProblemFinding finding : visible) {
+      for (ProblemFinding root : roots(finding, visible)) {
+        List<ProblemFinding> consequences = byCause.computeIfAbsent(root, any -> new ArrayList<>());
+        if (!root.equals(finding)) {
+          consequences.add(finding);
+        }
+      }
+    }
+    return visible.stream()
+        .filter(byCause::containsKey)
+        .map(root -> root.seenBy(caller, byCause.getOrDefault(root, List.of())))
+        .toList();
+  }
+
+  /**
+   * Finds a finding's root causes. Each recursion excludes its own finding, which prevents cycles.
+   */
+  private static Set<ProblemFinding> roots(
+      ProblemFinding finding, List<ProblemFinding> candidates) {
+    Set<ProblemFinding> roots = new HashSet<>();
+    for (Predicate<ProblemFinding> part : finding.parts()) {
+      List<ProblemFinding> others =
+          candidates.stream().filter(other -> !other.equals(finding)).toList();
+      Optional<ProblemFinding> cause = others.stream().filter(part).findFirst();
+      if (cause.isEmpty()) {
+        return Set.of(finding);
+      }
+      roots.addAll(roots(cause.get(), others));
+    }
+    return roots.isEmpty() ? Set.of(finding) : roots;
+  }
+}

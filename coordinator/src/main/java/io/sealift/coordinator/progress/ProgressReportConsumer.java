@@ -1,0 +1,85 @@
+package io.sealift.coordinator.progress;
+
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.AgeAwareRecordHandler;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.RegionMessageDecoder;
+import io.sealift.net.kafka.SiteTokenBucket;
+import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.ReportMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Feeds a {@link ProgressAggregator} with the reports of all regions. The result is only displayed;
+ * no decision depends on it. Confined to its reader's thread.
+ */
+public final class ProgressReportConsumer extends AgeAwareRecordHandler {
+  private static final Duration SWEEP_EVERY = Duration.ofSeconds(30);
+  private static final int SWEEP_RECORDS = 10_000;
+  private static final Duration AGE = Duration.ofHours(1);
+
+  private final RegionMessageDecoder<ReportMessage> codec =
+      RegionMessageDecoder.of(ReportMessage.class);
+  private final ProgressAggregator aggregator;
+  private final Consumer<Consumer<ClusterState>> state;
+  private final InstantSource clock;
+  private final SiteTokenBucket budget = SiteTokenBucket.ofRecords();
+  private Instant sweptAt;
+  private int sinceSweep;
+
+  public ProgressReportConsumer(
+      ProgressAggregator aggregator, Consumer<Consumer<ClusterState>> state, InstantSource clock) {
+    super(clock);
+    this.aggregator = aggregator;
+    this.state = state;
+    this.clock = clock;
+    this.sweptAt = clock.instant();
+  }
+
+  /** Starts to read the reports of the last hour and all later ones. */
+  public TopicReader start(
+      KafkaSettings settings, Supplier<Set<RegionId>> regions, KafkaHealth health) {
+    return TopicReader.following(
+        Optional.of(clock.instant().minus(AGE)),
+        settings,
+        () -> regions.get().stream().map(Topics::reports).toList(),
+        health,
+        this);
+  }
+
+  /** Applies one record. Unreadable records are skipped. */
+  @Override
+  public void handle(ConsumerRecord<String, byte[]> record) {
+    if (record.value() == null || !budget.admits(record)) {
+      return;
+    }
+    try {
+      aggregator.accept(codec.decode(record), clock.instant().minus(ageOf(record)));
+    } catch (MessageFormatException e) {
+      // Skip the malformed record silently: the engine reads it too, and logs a warning.
+    }
+    sweepSometimes();
+  }
+
+  private void sweepSometimes() {
+    sinceSweep++;
+    Instant now = clock.instant();
+    if (sinceSweep >= SWEEP_RECORDS
+        || Duration.between(sweptAt, now).abs().compareTo(SWEEP_EVERY) > 0) {
+      sinceSweep = 0;
+      sweptAt = now;
+      state.accept(current -> aggregator.sweep(current, now));
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This coordinator's copy of the cluster state. It is built from the journal, so it shows only
+ * durable changes, and only whole transactions. Safe for use by many threads. Reads are serialized,
+ * because some indexes are built lazily during a read.
+ */
+public final class ClusterStateReplica {
+  private final ClusterState state = new ClusterState();
+
+  private volatile boolean isOutdated;
+  private volatile Optional<String> incomplete = Optional.empty();
+
+  public void incomplete(Optional<String> why) {
+    incomplete = why;
+  }
+
+  /**
+   * Returns why this copy of the state is incomplete: it lacks journal records that only a newer
+   * release can read. Such a record may restrict an access right, and a missing entity must not be
+   * treated as deleted.
+   */
+  public Optional<String> incomplete() {
+    return incomplete;
+  }
+
+  /**
+   * Sets whether this copy of the state is outdated. After a long disconnection it may still
+   * contain deleted entities, until the journal has been read again.
+   */
+  public void outdated(boolean is) {
+    isOutdated = is;
+  }
+
+  /** Returns why the view must not answer requests now. */
+  public Optional<String> outdated() {
+    return isOutdated ? Optional.of("was away for long, and reads the journal again") : incomplete;
+  }
+
+  public synchronized void apply(String key, @Nullable Entity entity) {
+    state.apply(key, entity);
+  }
+
+  /**
+   * Computes a result from the state. The function must be fast, and its result must not refer to
+   * the state.
+   */
+  public synchronized <T> T read(Function<ClusterState, T> question) {
+    return question.apply(state);
+  }
+
+  /**
+   * Passes the state to a visitor while holding the lock. The visitor must be fast, and must not
+   * keep references to the state.
+   */
+  public synchronized void visit(Consumer<ClusterState> visitor) {
+    visitor.accept(state);
+  }
+
+  /** The cluster's regions now, in order. */
+  public Set<RegionId> regions() {
+    return read(ClusterState::regions);
+  }
+}

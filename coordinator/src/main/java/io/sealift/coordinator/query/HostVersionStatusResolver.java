@@ -1,0 +1,77 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.protocol.api.HostReportApi.FollowerState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Compares the version that a host last reported with the versions of the image that it follows.
+ */
+public final class HostVersionStatusResolver {
+  /**
+   * A host counts as silent after this time without a report. It reports once an hour, and a large
+   * import may delay that.
+   */
+  private static final Duration SILENCE = Duration.ofHours(3);
+
+  private HostVersionStatusResolver() {}
+
+  /**
+   * Returns whether the host is up to date with the image that it follows. While its site is
+   * offline, the state is {@code UNKNOWN}, except that a withdrawn version is still reported, so
+   * that going offline cannot hide it.
+   */
+  public static FollowerState of(ClusterState state, FollowingHost host) {
+    if (RegionAbsence.of(state, host.report().region()).isPresent()) {
+      return hasWithdrawn(state, host) ? FollowerState.WITHDRAWN : FollowerState.UNKNOWN;
+    }
+    return lastKnownState(state, host);
+  }
+
+  /** Returns the state from the host's last report, even if its site is absent now. */
+  public static FollowerState lastKnownState(ClusterState state, FollowingHost host) {
+    Instant known = host.knownUntil(state);
+    if (host.report().hasTimer() && host.heardAt().plus(SILENCE).isBefore(known)) {
+      return FollowerState.SILENT;
+    }
+    if (hasWithdrawn(state, host)) {
+      return FollowerState.WITHDRAWN;
+    }
+    ImageVersions versions = new ImageVersions(state, host.nameId(), host.account());
+    Optional<Integer> has = host.report().version();
+    if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
+      return FollowerState.CURRENT;
+    }
+    // The host counts as waiting, not as behind, if its region has no newer version than the host.
+    // The region's latest version may even be older, because a host does not downgrade to it.
+    boolean hasAllItCan =
+        has.flatMap(versions::find).isPresent()
+            && versions.latestIn(host.report().region()).map(it -> it.version().number()).orElse(0)
+                <= has.get();
+    return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;
+  }
+
+  /**
+   * Whether the version that the host last reported has been withdrawn, even if that version has
+   * since been deleted.
+   */
+  public static boolean hasWithdrawn(ClusterState state, FollowingHost host) {
+    return host.report()
+        .version()
+        .filter(
+            number ->
+                ImageNameRecord.of(state, host.nameId()).hasWithdrawn(number)
+                    || new ImageVersions(state, host.nameId())
+                        .find(number)
+                        .filter(it -> it.has(Version.Status.WITHDRAWN))
+                        .isPresent())
+        .isPresent();
+  }
+}

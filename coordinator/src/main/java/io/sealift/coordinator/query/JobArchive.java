@@ -1,0 +1,19 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import java.util.Optional;
+
+/** The jobs and operations that ended long ago. Safe for use by many threads. */
+public interface JobArchive {
+  /**
+   * Returns a job or an operation of the account.
+   *
+   * @param kind {@code CopyJob.KIND} or {@code Operation.KIND}
+   */
+  Optional<ArchivedWork> find(String kind, AccountId account, CopyJobId id);
+
+  /** Returns jobs of the account. The one that was archived last is first. */
+  ListPage.Slice<ArchivedWork> jobs(AccountId account, ListPage page);
+}

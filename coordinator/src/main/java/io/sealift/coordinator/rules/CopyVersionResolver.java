@@ -1,0 +1,152 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which name and version number a copied image gets. A region may have only one image of
+ * each version.
+ *
+ * @param targets all target regions of the request, which get the same number
+ */
+record CopyVersionResolver(
+    ClusterState state, AccountId account, Set<CopyOption> options, List<RegionId> targets) {
+
+  /** Returns the version that a copy gets. Empty if it has no name. */
+  Optional<VersionId> of(String field, Image source, Optional<String> name, RegionId region) {
+    boolean isOwn = source.account().equals(account);
+    String sourceName = source.version().nameId().name();
+    if (options.contains(CopyOption.ALWAYS_NEW_IMAGE)) {
+      return name.map(
+          given ->
+              isOwn && given.equals(sourceName)
+                  ? free(field, source.version(), region)
+                  : VersionNumbering.freeIn(state, under(given, source), region));
+    }
+    if (isOwn
+        && name.filter(
+                given -> !given.equals(sourceName) && !given.equals(source.attributes().name()))
+            .isEmpty()) {
+      return Optional.of(source.version());
+    }
+    name.ifPresent(given -> ImageReference.requireNewName(field + ".name", given));
+    VersionId version = under(name.orElse(sourceName), source);
+    ImageVersions own = new ImageVersions(state, version.nameId());
+    // Require an explicit name if a copy of a shared image would become a new version of the
+    // caller's own image. The sharing account chooses the source's name, and can change it at any
+    // time.
+    if (name.isEmpty()
+        && own.find(version.number()).isEmpty()
+        && own.newestFirst().findAny().isPresent()) {
+      throw RefusedException.conflict(
+          field + ".name",
+          "you have an image %s, too; give the copy a name, also if it is to be the next version of that one"
+              .formatted(sourceName));
+    }
+    if (own.find(version.number()).isEmpty()) {
+      source
+          .build(state)
+          .ifPresent(
+              build ->
+                  ImportRequestValidator.requireNotWithdrawn(
+                      state, own.id(), field + ".name", build));
+      BootFacts.ofNewest(own).ifPresent(before -> requireNothingLost(field, source, before));
+    }
+    return Optional.of(version);
+  }
+
+  /**
+   * Refuses a copy that would drop boot facts of the name's previous version. A copy has exactly
+   * the boot facts of its source, and inherits none.
+   */
+  private void requireNothingLost(String field, Image source, BootFacts before) {
+    Optional<String> lost = before.missingIn(BootFacts.of(state, source).traits());
+    if (lost.isPresent()) {
+      throw RefusedException.conflict(
+          field + ".name",
+          ("%s has %s, which a copy of %s would lose; import the disk as %s, or state"
+                  + " these values at the import of the source")
+              .formatted(
+                  before.version(),
+                  lost.get(),
+                  source.version(),
+                  before.version().nameId().name()));
+    }
+  }
+
+  private VersionId under(String name, Image source) {
+    return VersionNumbering.under(state, new ImageNameId(account, name), source, targets);
+  }
+
+  /**
+   * Returns the version, or refuses the copy if the region already has an image of it. Giving the
+   * copy a new version number instead would make old content the latest version.
+   */
+  private VersionId free(String field, VersionId version, RegionId region) {
+    if (new ImageVersions(state, version.nameId())
+        .in(version, region)
+        .filter(image -> !ImageVersions.isFailedOrLost(image))
+        .isPresent()) {
+      throw new RefusedException(
+          RefusalReason.NAME_TAKEN, field + ".name", version.nameId().name(), region);
+    }
+    return version;
+  }
+
+  /**
+   * Returns the region's existing image of the version, if any. A usable image makes the copy
+   * unnecessary; a failed or lost image is replaced by the copy.
+   *
+   * @param keys the encryption keys that a usable image may have; with another key, the copy is
+   *     refused
+   */
+  Optional<Image> existing(
+      String field, VersionId version, RegionId region, List<KeyReference> keys) {
+    Optional<Image> found = new ImageVersions(state, version.nameId()).in(version, region);
+    found.ifPresent(image -> check(field, image, keys));
+    return found;
+  }
+
+  private void check(String field, Image image, List<KeyReference> keys) {
+    if (ImageVersions.isFailedOrLost(image)) {
+      DeletionValidator.requireUnused(state, image);
+      return;
+    }
+    if (!keys.contains(image.keyReference())) {
+      throw new RefusedException(
+          RefusalReason.VERSION_HAS_OTHER_KEY,
+          field + ".keyId",
+          image.region(),
+          image.version(),
+          KeyDisplayNames.nameOf(state, image.keyReference()));
+    }
+    if (image.isBeingCreated()) {
+      throw new RefusedException(
+          RefusalReason.COPY_RUNNING, field + ".region", image.jobId(), image.region());
+    }
+    Optional<String> problem = UnusableReason.of(state, image).map(UnusableReason::reason);
+    if (problem.isEmpty() && Restore.awaitsComparison(state, image.region())) {
+      problem = Optional.of(Restore.WAITS);
+    }
+    if (problem.isPresent()) {
+      throw RefusedException.conflict(
+          field + ".region",
+          "region %s has %s, but it cannot be used: %s"
+              .formatted(image.region(), image.version(), problem.get()));
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.sealift.coordinator.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.coordinator.state.index.ImageIndex;
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The rules for creating an image from existing snapshots. The image is available at once.
+ *
+ * <p>The image's id is derived from the account and the client token. A repeated request therefore
+ * returns the same image, even after the record of its token has expired.
+ */
+public final class CreateImageValidator {
+
+  private CreateImageValidator() {}
+
+  /**
+   * Checks the request, and returns the records of the new image.
+   *
+   * @throws RefusedException for a malformed field or an unusable snapshot, or with {@code
+   *     WRONG_DISKS}, {@code NO_SUCH_SNAPSHOT}, {@code DIFFERENT_KEYS}, {@code NO_SUCH_GROUP},
+   *     {@code NAME_TAKEN}, {@code TOO_MANY_IMAGES} or {@code TOKEN_REUSED}
+   */
+  public static CatalogChange create(
+      ClusterState state,
+      CatalogPolicy policy,
+      AccountId account,
+      CreateImageRequest request,
+      Instant now) {
+    AccountResources own = new AccountResources(state, account);
+    RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
+    requireWellFormed(request);
+    List<Snapshot> snapshots = snapshots(own, region, request.snapshots());
+    List<SnapshotId> ids = snapshots.stream().map(Snapshot::snapshotId).toList();
+    ImageId id = idOf(account, request.token());
+    Optional<Image> before = state.image(id);
+    if (before.isPresent()) {
+      requireSame(before.get(), request, ids);
+      return CatalogChange.of(id.value());
+    }
+    own.requireGroup("resourceGroup", request.resourceGroup());
+    request.name().ifPresent(name -> own.requireFreeName("name", region, name, Optional.empty()));
+    own.requireRoom("region", region, policy.maxImages());
+    Image image =
+        new Image(
+            id,
+            region,
+            account,
+            new Image.Attributes(
+                request.name().orElse(""),
+                request.description(),
+                request.resourceGroup(),
+                request.tags()),
+            ImageStatus.AVAILABLE,
+            snapshots.get(0).keyReference(),
+            ids,
+            snapshots.get(0).jobId(),
+            Optional.empty(),
+            now,
+            VersionNumbering.next(state, account, request.traits(), request.name())
+                .orElse(VersionId.unnamed(account, id)));
+    ImageProfile profile =
+        new ImageProfile(id, ImageProfile.Status.CURRENT, traits(state, image, request.traits()));
+    return CatalogChange.of(id.value(), image, profile);
+  }
+
+  /**
+   * Adds the boot facts that the request leaves out: those of an image with the same system disk,
+   * or else those of the version before.
+   */
+  private static Traits traits(ClusterState state, Image image, Traits stated) {
+    SnapshotId system = image.snapshots().get(0);
+    Optional<BootFacts> ofDisk =
+        state.images().usingSnapshot(system).stream()
+            .flatMap(id -> state.image(id).stream())
+            .filter(other -> other.snapshots().get(0).equals(system))
+            .min(ImageIndex.NEWEST_FIRST)
+            .map(other -> BootFacts.of(state, other));
+    Optional<BootFacts> before =
+        BootFacts.ofNewest(new ImageVersions(state, image.version().nameId()));
+    return Stream.concat(ofDisk.stream(), before.stream())
+        .map(BootFacts::traits)
+        .reduce(stated, Traits::inheriting);
+  }
+
+  public static ImageId idOf(AccountId account, String token) {
+    String hash = UUID.nameUUIDFromBytes((account + "/" + token).getBytes(UTF_8)).toString();
+    return new ImageId(ImageId.PREFIX + hash.replace("-", "").substring(0, 20));
+  }
+
+  private static void requireSame(Image image, CreateImageRequest request, List<SnapshotId> ids) {
+    if (!image.attributes().name().equals(request.name().orElse(""))
+        || !image.snapshots().equals(ids)) {
+      throw new RefusedException(RefusalReason.TOKEN_REUSED, "requestToken", image.jobId());
+    }
+  }
+
+  private static void requireWellFormed(CreateImageRequest request) {
+    request.name().ifPresent(name -> RequestFieldValidator.name("name", name));
+    RequestFieldValidator.description("description", request.description());
+    RequestFieldValidator.traits(request.traits());
+    RequestFieldValidator.newTags("tags", request.tags());
+  }
+
+  private static List<Snapshot> snapshots(
+      AccountResources own, RegionId region, List<String> named) {
+    if (named.isEmpty()
+        || named.size() > SnapshotGeometry.MAX_DISKS
+        || new HashSet<>(named).size() < named.size()) {
+      throw new RefusedException(RefusalReason.WRONG_DISKS, "snapshotIds", named.size());
+    }
+    List<Snapshot> found = named.stream().map(id -> snapshot(own, region, id)).toList();
+    if (found.stream().map(Snapshot::keyReference).distinct().count() > 1) {
+      throw new RefusedException(RefusalReason.DIFFERENT_KEYS, "snapshotIds");
+    }
+    return found;
+  }
+
+  private static Snapshot snapshot(AccountResources own, RegionId region, String id) {
+    Snapshot snapshot =
+        own.snapshot(id)
+            .filter(candidate -> candidate.region().equals(region))
+            .orElseThrow(
+                () -> new RefusedException(RefusalReason.NO_SUCH_SNAPSHOT, "snapshotIds", id));
+    ImageUsabilityValidator.require(own.state(), "snapshotIds", snapshot);
+    return snapshot;
+  }
+}

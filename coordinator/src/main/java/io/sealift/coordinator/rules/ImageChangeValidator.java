@@ -1,0 +1,251 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CatalogCommand.ImageChange;
+import io.sealift.coordinator.command.CatalogCommand.ShareImage;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.ImageProfile.Status;
+import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.Share.Subject;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyReference;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The rules for changing the attributes of images, and for sharing them. */
+public final class ImageChangeValidator {
+  /** The most accounts that one request can add to an image, or remove from it. */
+  public static final int ACCOUNTS_PER_CALL = 10;
+
+  private static final List<String> SUPPORT = List.of("supported", "unsupported");
+
+  private ImageChangeValidator() {}
+
+  /**
+   * Checks a change of an image's attributes, and returns the changed records.
+   *
+   * @throws RefusedException for a malformed field, or with {@code NO_SUCH_IMAGE}, {@code
+   *     IMAGE_BEING_COPIED}, {@code NAME_TAKEN}, {@code IMAGE_SHARED}, {@code IMAGE_NOT_AVAILABLE},
+   *     {@code NOT_DEPRECATED}, {@code IMDS_GOES_BACK} or {@code CONFLICT}
+   */
+  public static CatalogChange modify(ClusterState state, AccountId account, ImageChange change) {
+    AccountResources own = new AccountResources(state, account);
+    requireWellFormed(change);
+    Image image = own.requireImage(Optional.of(change.region()), change.imageId());
+    if (image.isBeingCreated()) {
+      throw new RefusedException(
+          RefusalReason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
+    }
+    ImageProfile profile = ImageProfile.of(state, image.imageId());
+    if (profile.traits().imdsSupport().equals(Optional.of("v2"))
+        && change.imdsSupport().equals(Optional.of("v1"))) {
+      throw new RefusedException(RefusalReason.IMDS_GOES_BACK, "imdsSupport");
+    }
+    change
+        .name()
+        .ifPresent(
+            name ->
+                own.requireFreeName("name", image.region(), name, Optional.of(image.imageId())));
+    Image.Attributes old = image.attributes();
+    Image.Attributes attributes =
+        old.withName(change.name().orElse(old.name()))
+            .withDescription(change.description().or(old::description));
+    Traits before = profile.traits();
+    Traits traits =
+        before
+            .with()
+            .family(change.family().or(before::family))
+            .bootMode(change.bootMode().or(before::bootMode))
+            .licenseType(change.licenseType().or(before::licenseType))
+            .nvmeSupport(change.nvmeSupport().or(before::nvmeSupport))
+            .imdsSupport(change.imdsSupport().or(before::imdsSupport))
+            .build();
+    return CatalogChange.of(
+        image.imageId().value(),
+        image.withAttributes(attributes).withVersion(version(state, image, change)),
+        profile.withStatus(status(state, image, profile, change)).withTraits(traits));
+  }
+
+  /**
+   * Returns the image's version after a change through the ECS API. The image becomes a version of
+   * another name if its {@code ImageFamily} changes, or if its {@code ImageName} changes and it has
+   * no separate family.
+   */
+  private static VersionId version(ClusterState state, Image image, ImageChange change) {
+    String current = image.version().nameId().name();
+    boolean followsName =
+        image.attributes().name().isEmpty()
+            ? ImageProfile.of(state, image.imageId()).traits().family().isEmpty()
+            : current.equals(image.attributes().name());
+    Optional<String> other =
+        change
+            .family()
+            .or(() -> followsName ? change.name() : Optional.empty())
+            .filter(name -> !name.equals(current));
+    if (other.isEmpty()) {
+      return image.version();
+    }
+    DeletionValidator.requireNotKept(state, image);
+    // Refuse to rename an image if its name or version is shared: the shares would no longer cover
+    // the image, but tickets issued under them would still work.
+    if (state.shares().covering(image.version()).findAny().isPresent()) {
+      throw new RefusedException(RefusalReason.IMAGE_SHARED, "name", image.imageId());
+    }
+    return VersionNumbering.moved(state, new ImageNameId(image.account(), other.get()), image);
+  }
+
+  private static void requireWellFormed(ImageChange change) {
+    change.name().ifPresent(name -> RequestFieldValidator.name("name", name));
+    RequestFieldValidator.description("description", change.description());
+    change
+        .family()
+        .ifPresent(
+            name -> RequestFieldValidator.name(RefusalReason.MALFORMED_FAMILY, "family", name));
+    RequestFieldValidator.oneOf(
+        RefusalReason.MALFORMED_BOOT_MODE,
+        "bootMode",
+        change.bootMode(),
+        List.of("BIOS", "UEFI", "UEFI-Preferred"));
+    RequestFieldValidator.oneOf(
+        RefusalReason.MALFORMED_LICENSE_TYPE, "licenseType", change.licenseType(), List.of("BYOL"));
+    RequestFieldValidator.oneOf(
+        RefusalReason.MALFORMED_NVME_SUPPORT, "nvmeSupport", change.nvmeSupport(), SUPPORT);
+    RequestFieldValidator.oneOf(
+        RefusalReason.MALFORMED_IMDS_SUPPORT,
+        "imdsSupport",
+        change.imdsSupport(),
+        List.of("v1", "v2"));
+    RequestFieldValidator.oneOf(
+        RefusalReason.MALFORMED_STATUS,
+        "status",
+        change.status(),
+        List.of("Deprecated", "Available"));
+  }
+
+  private static Status status(
+      ClusterState state, Image image, ImageProfile profile, ImageChange change) {
+    if (change.status().isEmpty()) {
+      return profile.status();
+    }
+    if (change.status().get().equals("Available")) {
+      if (profile.status() != Status.DEPRECATED
+          && !Version.of(state, image.version()).has(Version.Status.WITHDRAWN)) {
+        throw new RefusedException(RefusalReason.NOT_DEPRECATED, "status", image.imageId());
+      }
+      return Status.CURRENT;
+    }
+    requireCurrent(image, profile);
+    if (!state.shares().naming(Subject.of(image.imageId())).isEmpty()) {
+      throw new RefusedException(RefusalReason.IMAGE_SHARED, "status", image.imageId());
+    }
+    return Status.DEPRECATED;
+  }
+
+  private static void requireCurrent(Image image, ImageProfile profile) {
+    if (image.status() != ImageStatus.AVAILABLE || profile.status() == Status.DEPRECATED) {
+      throw new RefusedException(
+          RefusalReason.IMAGE_NOT_AVAILABLE,
+          "imageId",
+          image.imageId(),
+          profile.status() == Status.DEPRECATED ? profile.status() : image.status());
+    }
+  }
+
+  /**
+   * Checks a request about the shares of a single image, and returns the image. Changes nothing, so
+   * that dry runs can use it.
+   *
+   * @throws RefusedException if the image is unknown or unusable, with {@code
+   *     SERVICE_KEY_NOT_SHARED}, {@code OWN_ACCOUNT}, {@code NO_SUCH_ACCOUNT} or {@code
+   *     TOO_MANY_SHARES}, or with {@code CONFLICT} if a removed account has a wider share
+   */
+  public static Image checkShare(
+      ClusterState state, CatalogPolicy policy, AccountId owner, ShareImage request) {
+    Image image =
+        new AccountResources(state, owner)
+            .requireImage(Optional.of(request.region()), request.imageId());
+    // Require an available image only when adding shares. Removing shares must always work, or a
+    // lost image that is shared could never be deleted.
+    if (!request.add().isEmpty()) {
+      if (!image.isBeingCreated()) {
+        ImageUsabilityValidator.require(state, image);
+        requireCurrent(image, ImageProfile.of(state, image.imageId()));
+      }
+      if (image.keyReference().equals(KeyReference.SERVICE)) {
+        throw new RefusedException(RefusalReason.SERVICE_KEY_NOT_SHARED, "addAccounts");
+      }
+    }
+    Set<String> readers = new HashSet<>();
+    state.shares().of(image).forEach(share -> readers.add(share.account().value()));
+    for (String removed : limitToOneCall(request.remove())) {
+      requireNoWiderShare(state, image, removed);
+      readers.remove(removed);
+    }
+    for (String added : limitToOneCall(request.add())) {
+      readers.add(receiver(state, owner, "addAccounts", added).value());
+      requireWithinShareLimit(policy, readers.size());
+    }
+    return image;
+  }
+
+  /** Returns the first ten accounts. Further ones are ignored, as ECS documents. */
+  public static List<String> limitToOneCall(List<String> accounts) {
+    return accounts.subList(0, Math.min(ACCOUNTS_PER_CALL, accounts.size()));
+  }
+
+  /**
+   * Refuses to unshare a single image if the account would still see it through a share of its
+   * version or name.
+   */
+  private static void requireNoWiderShare(ClusterState state, Image image, String account) {
+    VersionId version = image.version();
+    for (Share share : Share.withSuspended(state, Subject.of(version.nameId()))) {
+      Optional<Integer> number = share.subject().number();
+      if (share.account().value().equals(account)
+          && number.orElse(version.number()) == version.number()) {
+        throw RefusedException.conflict(
+            "imageId",
+            "%1$s has a share of all %2$s of %3$s; unshare %3$s instead"
+                .formatted(account, number.isEmpty() ? "versions" : "copies", share.subject()));
+      }
+    }
+  }
+
+  /**
+   * Checks the number of accounts that an image is shared with.
+   *
+   * @throws RefusedException with {@code TOO_MANY_SHARES}
+   */
+  public static void requireWithinShareLimit(CatalogPolicy policy, int readers) {
+    if (readers > policy.maxShares()) {
+      throw new RefusedException(RefusalReason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
+    }
+  }
+
+  /**
+   * Returns the account with this name.
+   *
+   * @throws RefusedException with {@code NO_SUCH_ACCOUNT}, or with {@code OWN_ACCOUNT} if it is the
+   *     owner
+   */
+  public static AccountId receiver(ClusterState state, AccountId owner, String field, String name) {
+    if (name.equals(owner.value())) {
+      throw new RefusedException(RefusalReason.OWN_ACCOUNT, field);
+    }
+    return state
+        .account(name)
+        .map(Account::accountId)
+        .orElseThrow(() -> new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, field, name));
+  }
+}

@@ -1,0 +1,216 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.TransferMode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The rules for the fields of an import, and its plan. {@link ImportVersionMatcher} decides whether
+ * an import needs an upload at all.
+ */
+public record ImportRequestValidator(ClusterState state, AccountId account) {
+  private static final int MAX_READ_AS = 300;
+  private static final Pattern CHECKSUM =
+      Pattern.compile("sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}");
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?=.{0,1000}$)https?://[!-~&&[^/@?#]]+(/[!-~&&[^?#]]*)?");
+
+  /**
+   * Plans an import: a new version, or the region's copy of an existing one.
+   *
+   * @param seed empty for a new version
+   * @throws RefusedException for a malformed field, an unusable key or base, or a seed that cannot
+   *     replace the region's image; with {@code WRONG_DISKS}, {@code TOO_MANY_IMAGES} or {@code
+   *     QUOTA_EXCEEDED} at a limit
+   */
+  public ImportPlan plan(CatalogPolicy policy, ImportRequest request, Optional<SeedImport> seed) {
+    RegionId region = requireWellFormed(request);
+    AccountResources own = new AccountResources(state, account);
+    Image.Attributes attributes =
+        new Image.Attributes(
+            request.name(),
+            request.description(),
+            request.resourceGroup(),
+            request.tags().orElse(Map.of()));
+    own.requireGroup("resourceGroup", request.resourceGroup());
+    own.requireRoom("region", region, policy.maxImages());
+    QuotaValidator.requireNotUsedUp(state, account, region);
+    TransferMode transfer =
+        policy.transfer(
+            account,
+            region,
+            region,
+            request
+                .transfer()
+                .map(RequestFieldValidator::transfer)
+                .or(() -> ruleTransfer(policy, new ImageNameId(account, request.name()), region)));
+    request.baseId().ifPresent(id -> RequestFieldValidator.requireBaseAllowed("baseId", transfer));
+    Optional<Image> original = seed.map(SeedImport::original);
+    KeyReference key =
+        chosenKey(request, region).orElseGet(() -> usualKey(own, region, request, seed));
+    seed.ifPresent(found -> found.requireReplaceable(state, key));
+    return new ImportPlan(
+        RequestFieldValidator.token(request.requestToken()),
+        region,
+        original.map(Image::attributes).orElse(attributes),
+        original
+            .map(image -> ImageProfile.of(state, image.imageId()).traits())
+            .orElseGet(() -> newTraits(request)),
+        key,
+        disks(request.disks()),
+        transfer,
+        request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()),
+        Optional.of(
+            original
+                .map(Image::version)
+                .orElseGet(
+                    () -> VersionNumbering.next(state, new ImageNameId(account, request.name())))),
+        request.label(),
+        request.importedFrom(),
+        seed);
+  }
+
+  /** Refuses a new version that would bring a withdrawn build back, as a repeated CI job does. */
+  static void requireNotWithdrawn(ClusterState state, ImageNameId id, String field, Build wanted) {
+    for (ImageNameRecord.WithdrawnBuild withdrawn : ImageNameRecord.of(state, id).withdrawn()) {
+      if (wanted.matches(withdrawn.build())) {
+        VersionId version = id.version(withdrawn.number());
+        throw RefusedException.conflict(
+                field, "this build equals %s, which is withdrawn".formatted(version))
+            .remedy("to allow it again", "image release", version);
+      }
+    }
+  }
+
+  /**
+   * Returns the transfer mode of the image name's replication rule, unless the configuration
+   * forbids that mode for imports into this region.
+   */
+  private Optional<TransferMode> ruleTransfer(
+      CatalogPolicy policy, ImageNameId nameId, RegionId region) {
+    TransferMode setting = policy.transfer(nameId.account(), region, region);
+    return new ImageVersions(state, nameId)
+        .rule()
+        .flatMap(ReplicationRule::transfer)
+        .filter(mode -> mode.refusalUnder(setting).isEmpty());
+  }
+
+  Traits newTraits(ImportRequest request) {
+    ImageVersions named = new ImageVersions(state, new ImageNameId(account, request.name()));
+    return new BootFactsResolver(request).after(BootFacts.ofNewest(named)).traits();
+  }
+
+  private static void requireKnownMachine(ImportRequest request) {
+    RequestFieldValidator.oneOf(
+        RefusalReason.MALFORMED_BOOT_MODE, "bootMode", request.bootMode(), Traits.BOOT_MODES);
+    if (request.architecture().filter(name -> !Traits.ARCHITECTURES.contains(name)).isPresent()) {
+      throw RefusedException.invalid(
+          "architecture", "must be one of " + String.join(", ", Traits.ARCHITECTURES));
+    }
+    RequestFieldValidator.traits(Traits.NONE.withPlatform(request.platform()));
+  }
+
+  /** Checks the fields that need no disks, and returns the region. */
+  RegionId requireWellFormed(ImportRequest request) {
+    RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
+    RequestFieldValidator.name("name", request.name());
+    ImageReference.requireNewName("name", request.name());
+    request.label().ifPresent(RequestFieldValidator::versionLabel);
+    request.importedFrom().ifPresent(ImportRequestValidator::requireValid);
+    RequestFieldValidator.description("description", request.description());
+    RequestFieldValidator.newTags("tags", request.tags().orElse(Map.of()));
+    requireKnownMachine(request);
+    if (request.keyId().isPresent() && !request.encrypt().orElse(false)) {
+      throw new RefusedException(RefusalReason.KEY_WITHOUT_ENCRYPT, "keyId");
+    }
+    if (request.digest().isPresent() && !request.disks().isEmpty()) {
+      throw RefusedException.invalid("digest", "is only for a request without disks");
+    }
+    return region;
+  }
+
+  /** Returns the key that the request names. Refuses one that cannot encrypt. */
+  Optional<KeyReference> chosenKey(ImportRequest request, RegionId region) {
+    AccountResources own = new AccountResources(state, account);
+    return request
+        .keyId()
+        .map(id -> own.requireEncryptingKey("keyId", region, id))
+        .or(
+            () ->
+                request
+                    .encrypt()
+                    .map(encrypt -> encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT));
+  }
+
+  /**
+   * Returns the encryption key for a request that names none. A seed gets the key that a copy would
+   * have got.
+   */
+  private static KeyReference usualKey(
+      AccountResources own, RegionId region, ImportRequest request, Optional<SeedImport> seed) {
+    return seed.flatMap(SeedImport::replaced)
+        .filter(Image::isBeingCreated)
+        .map(Image::keyReference)
+        .or(() -> own.ruleKey("keyId", new ImageNameId(own.account(), request.name()), region))
+        .or(() -> seed.flatMap(SeedImport::replaced).map(Image::keyReference))
+        .orElse(
+            seed.filter(found -> found.original().isEncrypted()).isPresent()
+                ? KeyReference.SERVICE
+                : KeyReference.DEFAULT);
+  }
+
+  private static List<ImportRequest.Disk> disks(List<ImportRequest.Disk> disks) {
+    if (disks.isEmpty() || disks.size() > SnapshotGeometry.MAX_DISKS) {
+      throw new RefusedException(RefusalReason.WRONG_DISKS, "disks", disks.size());
+    }
+
+    for (int i = 0; i < disks.size(); i++) {
+      try {
+        var unused = SnapshotGeometry.ofSize(disks.get(i).sizeBytes());
+      } catch (IllegalArgumentException e) {
+        throw RefusedException.invalid(
+            "disks[%d].sizeBytes".formatted(i), String.valueOf(e.getMessage()));
+      }
+    }
+    return disks;
+  }
+
+  private static void requireValid(ImportedFrom file) {
+    if (file.checksum().filter(sum -> !CHECKSUM.matcher(sum).matches()).isPresent()) {
+      throw RefusedException.invalid(
+          "importedFrom.checksum", "must be sha256: or sha512: and the digits in lower case");
+    }
+    if (file.address().filter(text -> !ADDRESS.matcher(text).matches()).isPresent()) {
+      throw RefusedException.invalid(
+          "importedFrom.address",
+          "must be an HTTP address of up to 1000 characters, without credentials or query");
+    }
+    if (file.readAs()
+        .filter(text -> text.length() > MAX_READ_AS || !TextSanitizer.isPrintable(text))
+        .isPresent()) {
+      throw RefusedException.invalid(
+          "importedFrom.readAs", "must have up to %d printable characters".formatted(MAX_READ_AS));
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.JoinTokens;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.ReadableTime;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides whether a machine may join with a token. Refuses with {@link RefusedException}. */
+public final class JoinTokenValidator {
+  private static final Duration VALID = Duration.ofHours(1);
+
+  /**
+   * How long a join token is kept after it expires, so that the same machine can repeat its join,
+   * and others are refused with "expired" instead of "unknown".
+   */
+  private static final Duration KEPT = Duration.ofDays(1);
+
+  private static final int MAX_TOKENS = 1000;
+
+  private JoinTokenValidator() {}
+
+  /**
+   * Returns the region's join tokens with a new one added.
+   *
+   * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code UNKNOWN_REGION}, with {@code
+   *     INVALID} for a bad lifetime, {@code NOT_FOUND} for an unknown account, or {@code CONFLICT}
+   *     for a disabled account or too many tokens
+   */
+  public static JoinTokens createToken(
+      ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
+    new AccountResources(state, caller).requireAdministrator();
+    RegionId region = RequestFieldValidator.region("region", create.region(), state.regions());
+    long seconds = create.expiresInSeconds().orElse(VALID.toSeconds());
+    if (seconds < 1 || seconds > VALID.toSeconds()) {
+      throw RefusedException.invalid("expiresInSeconds", "must be 1 to " + VALID.toSeconds());
+    }
+    JoinTokens before = JoinTokens.of(state, Region.active(state, region).orElseThrow());
+    List<JoinTokens.Token> tokens = new ArrayList<>(before.tokens());
+    tokens.removeIf(token -> token.expiresAt().plus(KEPT).isBefore(now));
+    if (tokens.size() >= MAX_TOKENS) {
+      throw RefusedException.conflict(
+          "region",
+          "%s has got %d join tokens within a day; try again later".formatted(region, MAX_TOKENS));
+    }
+    tokens.add(
+        new JoinTokens.Token(
+            create.tokenId(),
+            now.plusSeconds(seconds),
+            caller,
+            create.accessKeyId(),
+            Optional.empty(),
+            create
+                .imagesOf()
+                .map(name -> new JoinedMachineAccessKeys(state, region).account(name).accountId()),
+            Optional.empty()));
+    return before.with(tokens);
+  }
+
+  /**
+   * Returns the records that change when a machine uses a join token. A repetition changes nothing,
+   * so a token gives one access key.
+   *
+   * @throws RefusedException as {@link #requireValidToken} does, or with {@code CONFLICT} if the
+   *     token's account is disabled or has too many access keys
+   */
+  public static CatalogChange useToken(
+      ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
+    JoinTokens all = requireValidToken(state, use, now);
+    JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
+    String region = all.region().value();
+    if (token.usedBy().isPresent()) {
+      return CatalogChange.of(region);
+    }
+    Optional<CatalogChange> key =
+        token
+            .imagesOf()
+            .flatMap(
+                account ->
+                    use.login()
+                        .map(
+                            login ->
+                                new JoinedMachineAccessKeys(state, all.region())
+                                    .grant(
+                                        account,
+                                        login,
+                                        creator(state, token)
+                                            .flatMap(Account.StoredAccessKey::expiresAt))));
+    List<Entity> records = new ArrayList<>(key.map(CatalogChange::put).orElse(List.of()));
+    records.add(all.replace(token.used(use.holder(), key.map(CatalogChange::subject))));
+    return new CatalogChange(region, records, List.of());
+  }
+
+  /**
+   * Returns the region's tokens if the given token is valid. The machine that has used it may use
+   * it again, until a day after its expiry.
+   *
+   * @throws RefusedException with {@code NOT_PERMITTED} if the token is unknown, expired or used by
+   *     another machine, or if its creator's access key no longer works
+   */
+  public static JoinTokens requireValidToken(
+      ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
+    JoinTokens all =
+        state.regions().stream()
+            .flatMap(region -> Region.active(state, region).stream())
+            .map(region -> JoinTokens.of(state, region))
+            .filter(tokens -> tokens.find(use.tokenId()).isPresent())
+            .findFirst()
+            .orElseThrow(JoinTokenValidator::unknown);
+    JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
+    if (!token.usedBy().orElse(use.holder()).equals(use.holder())) {
+      throw refused("was used by another machine", all.region().value());
+    }
+    if (!token.expiresAt().plus(token.usedBy().isPresent() ? KEPT : Duration.ZERO).isAfter(now)) {
+      throw refused("expired on " + ReadableTime.utc(token.expiresAt()), all.region().value());
+    }
+    if (creator(state, token)
+        .filter(key -> key.enabled() && now.isBefore(key.expiresAt().orElse(Instant.MAX)))
+        .isEmpty()) {
+      throw refused("was created with an access key that no longer works", all.region().value());
+    }
+    return all;
+  }
+
+  private static Optional<Account.StoredAccessKey> creator(
+      ClusterState state, JoinTokens.Token token) {
+    return state
+        .account(token.createdBy())
+        .flatMap(account -> account.accessKey(token.createdWith()));
+  }
+
+  public static RefusedException unknown() {
+    return refused("is unknown to this cluster", "NAME");
+  }
+
+  private static RefusedException refused(String problem, String region) {
+    return RefusedException.notPermitted("authorization", "the join token " + problem)
+        .remedy("for a new one, run at the server", "region add", region);
+  }
+}

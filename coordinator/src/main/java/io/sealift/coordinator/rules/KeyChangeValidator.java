@@ -1,0 +1,196 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.CatalogCommand.DeleteAlias;
+import io.sealift.coordinator.command.CatalogCommand.ExistingAlias;
+import io.sealift.coordinator.command.CatalogCommand.ProtectKey;
+import io.sealift.coordinator.command.CatalogCommand.PutAlias;
+import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The rules for aliases and deletion protection of keys, and for changes of one key. */
+public record KeyChangeValidator(ClusterState state, AccountId account) {
+  private static final Pattern FORM = Pattern.compile("alias/[A-Za-z0-9_/-]{1,249}");
+  private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
+  private static final String FIELD = "aliasName";
+
+  /** The most aliases of one key, because a site gets them all in one message. */
+  private static final int MAX_ALIASES = 100;
+
+  /**
+   * Creates an alias, or points an existing one to another key.
+   *
+   * @throws RefusedException with {@code MALFORMED_ALIAS}, {@code NO_SUCH_KEY}, {@code
+   *     ALIAS_EXISTS}, {@code NO_SUCH_ALIAS} or {@code KEY_PENDING_DELETION}, or with {@code
+   *     FORBIDDEN} if the key has too many aliases
+   */
+  public CatalogChange put(PutAlias request) {
+    requireForm(request.alias());
+    KeyDescription key =
+        new AccountResources(state, account)
+            .key(request.keyId())
+            .filter(found -> found.region().value().equals(request.region()))
+            .orElseThrow(() -> AccountResources.noKey("keyId", request.keyId()));
+    KeyAlias alias = new KeyAlias(key.region(), account, request.alias(), key.keyId());
+    boolean exists = state.find(alias.key()).isPresent();
+    if (exists && request.existing() == ExistingAlias.REFUSED) {
+      throw new RefusedException(RefusalReason.ALIAS_EXISTS, FIELD, request.alias());
+    }
+    if (!exists && request.existing() == ExistingAlias.REQUIRED) {
+      throw new RefusedException(RefusalReason.NO_SUCH_ALIAS, FIELD, request.alias());
+    }
+    if (key.state() == KeyState.PENDING_DELETION) {
+      throw new RefusedException(RefusalReason.KEY_PENDING_DELETION, "keyId");
+    }
+    Collection<KeyAlias> others = state.references().aliasesOf(key.keyId());
+    if (others.size() >= MAX_ALIASES && !others.contains(alias)) {
+      throw RefusedException.forbidden(
+          FIELD, "a key can have %d aliases; delete one first".formatted(MAX_ALIASES));
+    }
+    return CatalogChange.of(request.alias(), alias);
+  }
+
+  /**
+   * Returns the alias that gives a new key its name.
+   *
+   * @throws RefusedException with {@code INVALID} for a malformed or reserved name, {@code
+   *     ALIAS_EXISTS} if it is taken, or {@code CONFLICT} if a key of this name is being created
+   */
+  public KeyAlias named(RegionId region, String name, KeyId key) {
+    if (!NAME.matcher(name).matches()
+        || name.startsWith(KeyId.PREFIX)
+        || name.startsWith("acs")
+        || KeyAlias.OF_REGIONS.containsKey(name)) {
+      throw RefusedException.invalid(
+          "name",
+          "a name must be a letter and up to 63 letters, digits, '_' or '-'; not default or"
+              + " service, and not start with key- or acs");
+    }
+    KeyAlias alias = new KeyAlias(region, account, KeyAlias.PREFIX + name, key);
+    Optional<KeyAlias> taken = state.find(KeyAlias.class, alias.key());
+    String words = "key %s in region %s".formatted(name, region);
+    if (taken.isPresent()) {
+      throw state.key(taken.get().keyId()).isPresent()
+          ? new RefusedException(RefusalReason.ALIAS_EXISTS, "name", words)
+          : RefusedException.conflict("name", words + " is still being created")
+              .remedy("see", "operation list");
+    }
+    return alias;
+  }
+
+  /**
+   * Returns the command that gives an existing key its name as an alias, for example after a
+   * rebuild has found the key. Empty if the key has this name already.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} for an unknown key, with {@code CONFLICT} if
+   *     the key has another name, or as {@link #named} does
+   */
+  public Optional<PutAlias> naming(KeyId id, String name) {
+    KeyDescription key =
+        new AccountResources(state, account)
+            .key(id.value())
+            .orElseThrow(() -> RefusedException.notFound("keyId", "there is no key " + id));
+    if (state.references().aliasesOf(id).isEmpty()) {
+      String alias = named(key.region(), name, id).name();
+      return Optional.of(
+          new PutAlias(key.region().value(), alias, id.value(), ExistingAlias.REFUSED));
+    }
+    String old = KeyDisplayNames.nameOf(state, KeyReference.of(id));
+    if (!old.equals(name)) {
+      throw RefusedException.conflict("name", "the key has the name %s already".formatted(old));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Deletes an alias.
+   *
+   * @throws RefusedException with {@code MALFORMED_ALIAS}, {@code UNKNOWN_REGION} or {@code
+   *     NO_SUCH_ALIAS}
+   */
+  public CatalogChange delete(DeleteAlias request) {
+    requireForm(request.alias());
+    RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
+    String key = KeyAlias.key(region, account, request.alias());
+    if (state.find(key).isEmpty()) {
+      throw new RefusedException(RefusalReason.NO_SUCH_ALIAS, FIELD, request.alias());
+    }
+    return new CatalogChange(request.alias(), List.of(), List.of(key));
+  }
+
+  /**
+   * Turns a key's deletion protection on or off.
+   *
+   * @throws RefusedException with {@code NO_SUCH_KEY} or {@code KEY_PENDING_DELETION}, with {@code
+   *     INVALID} for a bad description, or with {@code CONFLICT} while another change of the key
+   *     runs
+   */
+  public CatalogChange protect(ProtectKey request) {
+    request
+        .description()
+        .ifPresent(text -> RequestFieldValidator.requirePrintable("description", text));
+    KeyDescription key = owned(request.keyId());
+    if (key.state() == KeyState.PENDING_DELETION) {
+      throw new RefusedException(RefusalReason.KEY_PENDING_DELETION, "keyId");
+    }
+    // Another change must not be running, because it may schedule the key's deletion.
+    requireNoRunningChange(state, key.keyId());
+    KeyProfile old = KeyProfile.of(state, key.keyId());
+    return CatalogChange.of(
+        request.keyId(), old.withProtection(request.deletionProtected(), request.description()));
+  }
+
+  /**
+   * Saves the text of a rotation interval.
+   *
+   * @throws RefusedException with {@code NO_SUCH_KEY} unless the account owns the key
+   */
+  public CatalogChange keepIntervalText(CatalogCommand.KeepIntervalText request) {
+    KeyId keyId = owned(request.keyId()).keyId();
+    return CatalogChange.of(
+        request.keyId(), KeyProfile.of(state, keyId).withIntervalText(Optional.of(request.text())));
+  }
+
+  private KeyDescription owned(String keyId) {
+    return new AccountResources(state, account)
+        .key(keyId)
+        .orElseThrow(() -> AccountResources.noKey("keyId", keyId));
+  }
+
+  /**
+   * Refuses a change while another one is running: agents could make and report the two in any
+   * order.
+   *
+   * @throws RefusedException with {@code CONFLICT}
+   */
+  public static void requireNoRunningChange(ClusterState state, KeyId keyId) {
+    if (state.work().isChanging(keyId)) {
+      throw RefusedException.conflict(
+          "keyId",
+          "another change of key "
+              + KeyDisplayNames.nameOf(state, keyId)
+              + " is still running, or waits for an agent");
+    }
+  }
+
+  private static void requireForm(String alias) {
+    if (!FORM.matcher(alias).matches()
+        || alias.startsWith("alias/acs")
+        || KeyAlias.OF_REGIONS.containsKey(alias.substring(KeyAlias.PREFIX.length()))) {
+      throw new RefusedException(RefusalReason.MALFORMED_ALIAS, FIELD);
+    }
+  }
+}

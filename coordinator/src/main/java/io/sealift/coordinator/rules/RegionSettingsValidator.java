@@ -1,0 +1,92 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.RateLimit;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.RegionChange;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks the names and the settings of regions. Refuses with {@link RefusedException}. */
+public final class RegionSettingsValidator {
+  private static final String NONE = "none";
+  private static final int MAX_WINDOWS = 50;
+  private static final long LEAST_OFFLINE_SECONDS = 60;
+  private static final long MOST_OFFLINE_SECONDS = Duration.ofDays(366).toSeconds();
+
+  private RegionSettingsValidator() {}
+
+  /**
+   * Refuses the region names "all" and "none", which {@code --to} and {@code --via} reserve.
+   *
+   * @throws RefusedException with {@code INVALID}
+   */
+  public static void requireFreeName(RegionId region) {
+    if (Set.of("all", NONE).contains(region.value())) {
+      throw RefusedException.invalid(
+          "region", "'%s' has a meaning in commands; choose another name".formatted(region));
+    }
+  }
+
+  /**
+   * Returns the region's settings after the change.
+   *
+   * @throws RefusedException with {@code UNKNOWN_REGION} for an unknown hub, or {@code INVALID} for
+   *     a bad calendar or offline limit
+   */
+  public static RegionSettings changed(ClusterState state, RegionId region, RegionChange change) {
+    RegionSettings old = RegionSettings.of(state, region);
+    Optional<RegionId> via =
+        change.via().isEmpty()
+            ? old.via()
+            : change
+                .via()
+                .filter(name -> !name.equals(NONE))
+                .map(name -> RequestFieldValidator.region("via", name, state.regions()));
+    return new RegionSettings(
+        region, via, calendar(old.calendar(), change), maxOfflineSeconds(old, change));
+  }
+
+  private static Optional<Long> maxOfflineSeconds(RegionSettings old, RegionChange change) {
+    Optional<Long> limit =
+        change.maxOfflineSeconds().or(old::maxOfflineSeconds).filter(seconds -> seconds != 0);
+    if (limit.isPresent()
+        && (limit.get() < LEAST_OFFLINE_SECONDS || limit.get() > MOST_OFFLINE_SECONDS)) {
+      throw RefusedException.invalid(
+          "maxOfflineSeconds", "must be 60 seconds to 366 days, or 0 for no limit");
+    }
+    return limit;
+  }
+
+  private static BandwidthCalendar calendar(BandwidthCalendar old, RegionChange change) {
+    boolean unlimited = change.unlimited().orElse(false);
+    if (unlimited && change.maxBytesPerSecond().isPresent()) {
+      throw RefusedException.invalid("maxBytesPerSecond", "must not be given with unlimited");
+    }
+    change.maxBytesPerSecond().ifPresent(rate -> requireRate("maxBytesPerSecond", rate));
+    List<BandwidthCalendar.RateWindow> windows = change.windows().orElse(old.windows());
+    if (windows.size() > MAX_WINDOWS) {
+      throw RefusedException.invalid("windows", "must be at most " + MAX_WINDOWS);
+    }
+    windows.forEach(window -> requireRate("windows", window.bytesPerSecond()));
+    if (change.zone().filter(zone -> !ZoneId.getAvailableZoneIds().contains(zone)).isPresent()) {
+      throw RefusedException.invalid("zone", "must be a time zone, as Europe/Berlin or UTC");
+    }
+    return new BandwidthCalendar(
+        unlimited ? Optional.empty() : change.maxBytesPerSecond().or(old::maxBytesPerSecond),
+        windows,
+        change.zone().orElse(old.zone()));
+  }
+
+  private static void requireRate(String field, long rate) {
+    if (rate != 0 && rate < RateLimit.LOWEST.bytesPerSecond()) {
+      throw RefusedException.invalid(field, "a rate must be off, or at least 64 KiB per second");
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+
+/**
+ * Identifies cancelled copies of a replication rule. The rule does not restart such a copy until a
+ * user retries the job.
+ */
+public final class ReplicationRetryPolicy {
+  private ReplicationRetryPolicy() {}
+
+  /** Whether the rule's last try to copy the version to the region was cancelled. */
+  public static boolean isAwaited(ClusterState state, VersionId version, RegionId region) {
+    return Version.of(state, version)
+        .copyTo(region)
+        .flatMap(copy -> state.job(copy.jobId()))
+        .filter(job -> job.state() == JobState.CANCELLED)
+        .isPresent();
+  }
+
+  /** Whether the job is a cancelled copy to one region, and its account's rule wants that copy. */
+  public static boolean isWanted(ClusterState state, CopyJob job) {
+    return job.state() == JobState.CANCELLED
+        && job.kind() == JobKind.COPY
+        && job.targets().size() == 1
+        && job.imageVersion()
+            .filter(version -> version.nameId().account().equals(job.account()))
+            .filter(version -> isWanted(state, version, job.targets().get(0)))
+            .isPresent();
+  }
+
+  private static boolean isWanted(ClusterState state, VersionId version, RegionId region) {
+    ImageVersions named = new ImageVersions(state, version.nameId());
+    return named
+        .rule()
+        .filter(rule -> RetainedVersions.of(named, rule).wants(version, region))
+        .isPresent();
+  }
+}

@@ -1,0 +1,284 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.RateLimit;
+import io.sealift.model.RegionId;
+import io.sealift.model.RequestToken;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.TransferMode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Checks the fields that users fill in, by the rules of the ECS API. Every refusal names the field.
+ */
+public final class RequestFieldValidator {
+  private static final Pattern NAME_CHARACTERS = Pattern.compile("\\p{L}[\\p{L}\\p{N}.:_-]*");
+  private static final Pattern LABEL =
+      Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N} .:_+()-]{0,127}");
+  private static final String RESERVED = "must not start with 'acs:' or 'aliyun'";
+  private static final int MAX_NAME = 128;
+  private static final int MAX_DESCRIPTION = 256;
+  private static final int MAX_TAGS = 20;
+  private static final int MAX_TAG = 128;
+  private static final int MAX_PRIORITY = 9;
+  private static final int MAX_RETENTION_DAYS = 65_536;
+
+  /**
+   * The lowest rate limit, in bytes per second. At a lower rate, a block would not arrive within
+   * agents' time limits.
+   */
+  private static final long LEAST_RATE = RateLimit.LOWEST.bytesPerSecond();
+
+  private RequestFieldValidator() {}
+
+  /**
+   * Parses a request token.
+   *
+   * @throws RefusedException with {@code MALFORMED_TOKEN}
+   */
+  public static RequestToken token(String value) {
+    try {
+      return new RequestToken(value);
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(
+          RefusalReason.MALFORMED_TOKEN, "requestToken", String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Returns the region with this id.
+   *
+   * @throws RefusedException with the reason {@code unknown} if the cluster has no such region
+   */
+  public static RegionId region(
+      RefusalReason unknown, String field, String value, Set<RegionId> known) {
+    return parsed(value)
+        .filter(known::contains)
+        .orElseThrow(() -> new RefusedException(unknown, field, value, words(known)));
+  }
+
+  /**
+   * Returns the region with this id.
+   *
+   * @throws RefusedException with {@code UNKNOWN_REGION} if the cluster has no such region
+   */
+  public static RegionId region(String field, String value, Set<RegionId> known) {
+    return region(RefusalReason.UNKNOWN_REGION, field, value, known);
+  }
+
+  private static Optional<RegionId> parsed(String region) {
+    try {
+      return Optional.of(new RegionId(region));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String words(Set<RegionId> regions) {
+    return regions.stream().map(RegionId::value).sorted().collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Checks the length, characters and prefix of a name.
+   *
+   * @throws RefusedException with {@code MALFORMED_NAME}
+   */
+  public static void name(String field, String value) {
+    name(RefusalReason.MALFORMED_NAME, field, value);
+  }
+
+  static void name(RefusalReason malformed, String field, String value) {
+    if (value.length() < 2 || value.length() > MAX_NAME) {
+      throw new RefusedException(
+          malformed, field, "must have 2 to 128 characters, has " + value.length());
+    }
+    if (isReserved(value)) {
+      throw new RefusedException(malformed, field, RESERVED);
+    }
+    if (isUrl(value)) {
+      throw new RefusedException(malformed, field, "must not contain 'http://' or 'https://'");
+    }
+    if (!NAME_CHARACTERS.matcher(value).matches() || !TextSanitizer.isPrintable(value)) {
+      throw new RefusedException(
+          malformed,
+          field,
+          "must start with a letter and hold only letters, digits, '.', ':', '_' and '-'");
+    }
+  }
+
+  static void description(String field, Optional<String> value) {
+    String text = value.orElse("none");
+    Optional<String> problem = Optional.empty();
+    if (text.length() < 2 || text.length() > MAX_DESCRIPTION) {
+      problem = Optional.of("must have 2 to 256 characters, has " + text.length());
+    } else if (text.startsWith("http://") || text.startsWith("https://")) {
+      problem = Optional.of("must not start with 'http://' or 'https://'");
+    } else if (!TextSanitizer.isPrintable(text)) {
+      problem = Optional.of(TextSanitizer.REFUSAL);
+    }
+    problem.ifPresent(
+        reason -> {
+          throw new RefusedException(RefusalReason.MALFORMED_DESCRIPTION, field, reason);
+        });
+  }
+
+  static void versionLabel(String text) {
+    if (text.isBlank() || text.length() > MAX_NAME) {
+      throw RefusedException.invalid(
+          "label", "must have 1 to 128 characters, has " + text.strip().length());
+    }
+    requirePrintable("label", text);
+  }
+
+  static TransferMode transfer(String text) {
+    try {
+      return TransferModeSetting.mode(text);
+    } catch (IllegalArgumentException e) {
+      throw RefusedException.invalid("transfer", String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Refuses an explicit base (older version) if the transfer mode is {@code FULL}, which uses none.
+   */
+  static void requireBaseAllowed(String field, TransferMode transfer) {
+    if (transfer == TransferMode.FULL) {
+      throw RefusedException.invalid(field, "a full transfer uses no older version");
+    }
+  }
+
+  /**
+   * Refuses text with non-printable characters, which could manipulate a terminal or web page.
+   *
+   * @throws RefusedException with {@code INVALID}
+   */
+  public static void requirePrintable(String field, String text) {
+    if (!TextSanitizer.isPrintable(text)) {
+      throw RefusedException.invalid(field, TextSanitizer.REFUSAL);
+    }
+  }
+
+  /**
+   * Checks the tags of a new object.
+   *
+   * @throws RefusedException with {@code TOO_MANY_TAGS}, {@code MALFORMED_TAG_KEY} or {@code
+   *     MALFORMED_TAG_VALUE}
+   */
+  public static void newTags(String field, Map<String, String> tags) {
+    addedTags(field, tags);
+    if (tags.values().stream().anyMatch(RequestFieldValidator::isReserved)) {
+      throw new RefusedException(RefusalReason.MALFORMED_TAG_VALUE, field + " value", RESERVED);
+    }
+  }
+
+  /** Checks tags that are added to an existing object. Their values may have reserved prefixes. */
+  static void addedTags(String field, Map<String, String> tags) {
+    if (tags.size() > MAX_TAGS) {
+      throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, tags.size());
+    }
+    for (Map.Entry<String, String> tag : tags.entrySet()) {
+      tagPart(RefusalReason.MALFORMED_TAG_KEY, field + " key", tag.getKey(), 1);
+      if (isReserved(tag.getKey())) {
+        throw new RefusedException(RefusalReason.MALFORMED_TAG_KEY, field + " key", RESERVED);
+      }
+      tagPart(RefusalReason.MALFORMED_TAG_VALUE, field + " value", tag.getValue(), 0);
+    }
+  }
+
+  private static void tagPart(RefusalReason malformed, String field, String text, int least) {
+    if (text.length() < least || text.length() > MAX_TAG) {
+      throw new RefusedException(
+          malformed, field, "must have %d to 128 characters".formatted(least));
+    }
+    if (!TextSanitizer.isPrintable(text)) {
+      throw new RefusedException(malformed, field, TextSanitizer.REFUSAL);
+    }
+    if (isUrl(text)) {
+      throw new RefusedException(malformed, field, "must not contain 'http://' or 'https://'");
+    }
+  }
+
+  /** Adds the second tags to the first ones and overwrites equal keys. */
+  static Map<String, String> merged(
+      String field, Map<String, String> first, Map<String, String> second) {
+    Map<String, String> all = new LinkedHashMap<>(first);
+    all.putAll(second);
+    if (all.size() > MAX_TAGS) {
+      throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, all.size());
+    }
+    return all;
+  }
+
+  /**
+   * Checks and returns a snapshot's retention period.
+   *
+   * @throws RefusedException with {@code MALFORMED_RETENTION} unless it is 1 to 65,536 days
+   */
+  public static Optional<Integer> retention(String field, Optional<Integer> days) {
+    if (days.isPresent() && (days.get() < 1 || days.get() > MAX_RETENTION_DAYS)) {
+      throw new RefusedException(RefusalReason.MALFORMED_RETENTION, field, days.get());
+    }
+    return days;
+  }
+
+  static void traits(Traits traits) {
+    traits.family().ifPresent(family -> name(RefusalReason.MALFORMED_FAMILY, "family", family));
+    label(RefusalReason.MALFORMED_PLATFORM, "platform", traits.platform());
+    label(RefusalReason.MALFORMED_VERSION, "version", traits.version());
+  }
+
+  private static void label(RefusalReason malformed, String field, Optional<String> text) {
+    if (text.isPresent() && !LABEL.matcher(text.get()).matches()) {
+      throw new RefusedException(malformed, field);
+    }
+  }
+
+  static void oneOf(
+      RefusalReason malformed, String field, Optional<String> value, List<String> words) {
+    if (value.isPresent() && !words.contains(value.get())) {
+      throw new RefusedException(malformed, field, String.join(", ", words));
+    }
+  }
+
+  /**
+   * Returns the given priority, or else the default.
+   *
+   * @throws RefusedException with {@code INVALID} unless it is 0 to 9
+   */
+  public static int priority(Optional<Integer> value, int otherwise) {
+    int priority = value.orElse(otherwise);
+    if (priority < 0 || priority > MAX_PRIORITY) {
+      throw RefusedException.invalid("priority", "must be 0 to 9, not " + priority);
+    }
+    return priority;
+  }
+
+  /**
+   * Checks and returns a rate limit in bytes per second.
+   *
+   * @throws RefusedException with {@code INVALID} if it is below 64 KiB per second
+   */
+  public static Optional<Long> rate(Optional<Long> value) {
+    if (value.isPresent() && value.get() < LEAST_RATE) {
+      throw RefusedException.invalid(
+          "maxBytesPerSecond", "must be 65536 or more, not " + value.get());
+    }
+    return value;
+  }
+
+  private static boolean isReserved(String text) {
+    return text.startsWith("acs:") || text.startsWith("aliyun");
+  }
+
+  private static boolean isUrl(String text) {
+    return text.contains("http://") || text.contains("https://");
+  }
+}

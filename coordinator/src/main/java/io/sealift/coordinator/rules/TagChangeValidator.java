@@ -1,0 +1,128 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
+import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
+import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.RosStack;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The rules for tags, and for moving objects to a resource group. */
+public record TagChangeValidator(ClusterState state, AccountId account) {
+
+  /**
+   * Changes the tags of all named objects. If one of them is refused, none is changed.
+   *
+   * @throws RefusedException for malformed or too many tags, or with {@code NO_SUCH_RESOURCE},
+   *     {@code NO_SUCH_KEY} or {@code NO_SUCH_STACK}
+   */
+  public CatalogChange change(ChangeTags request) {
+    RequestFieldValidator.addedTags("tags", request.tags());
+    List<Entity> changed = new ArrayList<>();
+    for (String id : request.ids()) {
+      changed.add(tagged(new AccountResources(state, account), request, id));
+    }
+    return new CatalogChange(request.resource().name(), changed, List.of());
+  }
+
+  private static Entity tagged(AccountResources own, ChangeTags request, String id) {
+    return switch (request.resource()) {
+      case IMAGE -> {
+        Image image = image(own, request.region(), id);
+        Image.Attributes old = image.attributes();
+        yield image.withAttributes(old.withTags(tags(old.tags(), request)));
+      }
+      case SNAPSHOT -> {
+        SnapshotProfile profile = snapshot(own, request.region(), id);
+        yield profile.withTags(tags(profile.tags(), request));
+      }
+      case KEY -> {
+        if (own.key(id).isEmpty()) {
+          throw AccountResources.noKey("keyId", id);
+        }
+        KeyProfile old = KeyProfile.of(own.state(), new KeyId(id));
+        yield old.withTags(tags(old.tags(), request));
+      }
+      case STACK -> {
+        RosStack stack =
+            new RosStackValidator(own.state(), own.account()).stack(Optional.empty(), id);
+        yield stack.withTags(tags(stack.tags(), request));
+      }
+    };
+  }
+
+  private static Image image(AccountResources own, Optional<String> region, String id) {
+    return own.image(id)
+        .filter(found -> isIn(region, found.region()))
+        .orElseThrow(
+            () -> new RefusedException(RefusalReason.NO_SUCH_RESOURCE, "imageId", "image " + id));
+  }
+
+  private static SnapshotProfile snapshot(
+      AccountResources own, Optional<String> region, String id) {
+    return own.snapshot(id)
+        .filter(found -> isIn(region, found.region()))
+        .map(Snapshot::snapshotId)
+        .map(found -> SnapshotProfile.of(own.state(), found))
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    RefusalReason.NO_SUCH_RESOURCE, "snapshotId", "snapshot " + id));
+  }
+
+  private static boolean isIn(Optional<String> wanted, RegionId region) {
+    return wanted.isEmpty() || wanted.get().equals(region.value());
+  }
+
+  private static Map<String, String> tags(Map<String, String> old, ChangeTags request) {
+    Map<String, String> left = new LinkedHashMap<>();
+    if (request.removed() == TagRemoval.NAMED) {
+      left.putAll(old);
+      left.keySet().removeAll(request.removedKeys());
+    }
+    return RequestFieldValidator.merged("tags", left, request.tags());
+  }
+
+  /**
+   * Moves an image or a snapshot to a resource group.
+   *
+   * @throws RefusedException with {@code NO_SUCH_GROUP}, {@code NO_SUCH_RESOURCE} or {@code
+   *     SAME_GROUP}
+   */
+  public CatalogChange join(JoinGroup request) {
+    AccountResources own = new AccountResources(state, account);
+    Optional<String> group = Optional.of(request.groupId());
+    own.requireGroup("resourceGroup", group);
+    Optional<String> region = Optional.of(request.region());
+    if (request.resource() == ResourceType.IMAGE) {
+      Image image = image(own, region, request.id());
+      Image.Attributes old = image.attributes();
+      requireAnother(old.resourceGroup(), group);
+      return CatalogChange.of(request.id(), image.withAttributes(old.withResourceGroup(group)));
+    }
+    SnapshotProfile profile = snapshot(own, region, request.id());
+    requireAnother(profile.resourceGroup(), group);
+    return CatalogChange.of(request.id(), profile.withResourceGroup(group));
+  }
+
+  private static void requireAnother(Optional<String> old, Optional<String> group) {
+    if (old.equals(group)) {
+      throw new RefusedException(RefusalReason.SAME_GROUP, "resourceGroup", group.orElseThrow());
+    }
+  }
+}

@@ -1,0 +1,251 @@
+package io.sealift.coordinator.site;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.query.CatalogJsonMapper;
+import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.ReadSourceSelector;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.VersionJson.VersionState;
+import io.sealift.protocol.view.DecisionSequenceNumber;
+import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.HostAccessKeyProof;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VersionWithdrawalHistory;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Computes what a site must know, from the journal alone. The view carries the results of the
+ * cluster's rules, so agents and hosts need not repeat them. Confined to one thread.
+ */
+final class SiteViewProjector {
+  // Uses empty progress and agent data, so that an image's description depends only on the journal.
+  private final CatalogReader catalog =
+      new CatalogReader(new ProgressAggregator(), new LiveAgents());
+  private final CatalogPolicy policy;
+  private final SecretSealer sealer;
+  private final String salt;
+
+  /** Caches each access key's public key by its sealed secret, because deriving it is slow. */
+  private final Cache<String, Optional<String>> publicKeys =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(100_000).build();
+
+  SiteViewProjector(CatalogPolicy policy, SecretSealer sealer) {
+    this.policy = policy;
+    this.sealer = sealer;
+    this.salt = sealer.signer().sign("sealift/1/view-pages", "");
+  }
+
+  /**
+   * Returns the reason not to send the site a new view, if the journal may be missing data that the
+   * site has. Otherwise a restore of the head office would remove images and access keys from
+   * working sites.
+   */
+  static Optional<String> whyKept(ClusterState state, RegionId region) {
+    if (Restore.isUnconfirmed(state)) {
+      return Optional.of("the restore is not confirmed");
+    }
+    if (Restore.awaitsComparison(state, region)) {
+      return Optional.of(Restore.WAITS);
+    }
+    return PreexistingSnapshotsMarker.isIn(state, region)
+        ? Optional.of("its store waits for a rebuild")
+        : Optional.empty();
+  }
+
+  /**
+   * Computes a region's view. Returns empty if the site must keep its last view, as during a
+   * restore. Also empty until the site has first reported its key ring, because until then its
+   * store may have images that the journal does not know.
+   */
+  Optional<UnsignedSiteView> of(ClusterState state, RegionId region) {
+    if (!state.regions().contains(region)
+        || whyKept(state, region).isPresent()
+        || KeyRingRecord.of(state, region).ringId().isEmpty()) {
+      return Optional.empty();
+    }
+    UnsignedSiteView view =
+        new UnsignedSiteView(
+            salt,
+            JournalRevision.history(state),
+            RegionSettings.of(state, region).maxOfflineSeconds());
+    for (Account account : state.all(Account.class, Account.KIND)) {
+      account.accessKeys().stream()
+          .filter(key -> key.readsIn(region))
+          .flatMap(key -> hostKey(account.accountId(), key, region).stream())
+          .forEach(view::add);
+    }
+    state.references().keysIn(region).stream()
+        .filter(key -> !key.isDestroyed())
+        .map(key -> CatalogJsonMapper.key(state, key))
+        .sorted(Comparator.comparing(KeyJson::keyId))
+        .forEach(view::add);
+    Map<ImageVersions, Optional<Latest>> latest = new HashMap<>();
+    state.images().in(region).stream()
+        .filter(Image::isFinished)
+        .forEach(image -> addImage(state, image, latest, view));
+    // Include the list of revoked access keys even if it is empty, so that after a restore the site
+    // can prove that none was revoked.
+    view.add(Revocations.of(state, Optional.empty()));
+    latest.keySet().stream()
+        .map(ImageVersions::id)
+        .distinct()
+        .map(name -> Revocations.of(state, Optional.of(name)))
+        .filter(list -> !list.entries().isEmpty())
+        .sorted(Comparator.comparing(Revocations::key))
+        .forEach(view::add);
+    return Optional.of(view);
+  }
+
+  private Optional<HostAccessKey> hostKey(AccountId account, StoredAccessKey key, RegionId region) {
+    return publicKeys
+        .get(
+            key.sealedSecret(),
+            secret -> sealer.unseal(key.id(), secret).map(HostAccessKeyProof::publicKeyOf))
+        .map(
+            publicKey ->
+                new HostAccessKey(
+                    key.id(),
+                    account,
+                    publicKey,
+                    key.scope().map(AccessScope::images).orElse(List.of()),
+                    key.expiresAt(),
+                    policy.transfer(account, region, region).word()));
+  }
+
+  /**
+   * The image that a name without a version number, such as {@code web}, resolves to for one
+   * account in a region.
+   */
+  private record Latest(
+      ImageId image,
+      Optional<String> notice,
+      List<Integer> releasedLater,
+      VersionWithdrawalHistory history) {}
+
+  /**
+   * Adds an image to the view: one entry for its owner, and one for each group of accounts that
+   * have a share and get identical data about it.
+   */
+  private void addImage(
+      ClusterState state,
+      Image image,
+      Map<ImageVersions, Optional<Latest>> known,
+      UnsignedSiteView view) {
+    ImageVersions named = new ImageVersions(state, image.version().nameId());
+    if (!named.in(image.version(), image.region()).equals(Optional.of(image))) {
+      return;
+    }
+    // Cache the latest version by name and account, because finding it may scan many versions.
+    Function<AccountId, Optional<Latest>> asLatest =
+        reader ->
+            known
+                .computeIfAbsent(
+                    new ImageVersions(state, named.id(), reader),
+                    seen -> latest(seen, image.region()))
+                .filter(latest -> latest.image().equals(image.imageId()));
+    AccountId owner = image.account();
+    view.add(seenBy(owner, named, image, asLatest.apply(owner)), List.of(owner));
+    state.shares().of(image).stream()
+        .map(Share::account)
+        .filter(reader -> !reader.equals(owner))
+        .collect(Collectors.groupingBy(asLatest, LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (latest, readers) -> view.add(seenBy(readers.get(0), named, image, latest), readers));
+  }
+
+  private static Optional<Latest> latest(ImageVersions named, RegionId region) {
+    ImageReference name = new ImageReference(named, Optional.empty(), Optional.empty());
+    return named
+        .latestIn(region)
+        .map(
+            image ->
+                new Latest(
+                    image.imageId(),
+                    name.notice(image),
+                    named.releasedAfter(image.version()),
+                    history(named.state(), image.version())));
+  }
+
+  /**
+   * Returns the withdrawals and rollbacks of an image name, for hosts that follow it. It considers
+   * all of the owner's versions, shared or not, because a version that is shared later would
+   * otherwise look deleted.
+   */
+  private static VersionWithdrawalHistory history(ClusterState state, VersionId latest) {
+    ImageVersions all = new ImageVersions(state, latest.nameId());
+    ImageNameRecord record = ImageNameRecord.of(state, latest.nameId());
+    ImageNameRecord.DecisionCounter decided =
+        record.decided().orElse(ImageNameRecord.DecisionCounter.NOTHING);
+    return new VersionWithdrawalHistory(
+        new DecisionSequenceNumber(JournalRevision.journal(state), decided.sequence()),
+        record.withdrawn().stream().map(ImageNameRecord.WithdrawnBuild::number).distinct().toList(),
+        decided.takenBackUpTo(),
+        all.newestFirst()
+            .takeWhile(version -> version.number() > latest.number())
+            .filter(version -> version.number() <= decided.takenBackUpTo())
+            .filter(version -> version.has(Version.Status.RELEASED) || version.status().isOpen())
+            .filter(all::isFinished)
+            .map(Version::number)
+            .toList());
+  }
+
+  private SiteImage seenBy(
+      AccountId reader, ImageVersions named, Image image, Optional<Latest> asLatest) {
+    ClusterState state = named.state();
+    ImageJson json = catalog.image(state, reader, image.imageId(), Instant.EPOCH).orElseThrow();
+    return new SiteImage(
+        // Omit the holds, because hosts could add enough of them to make the view too large to
+        // send. Sort the tags, so that all coordinators produce the same JSON.
+        json.with().holds(Optional.empty()).tags(new TreeMap<>(json.tags())).build(),
+        image.disks(state).map(Snapshot::geometry).toList(),
+        OpenEnum.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),
+        asLatest.isPresent(),
+        asLatest.flatMap(Latest::notice),
+        asLatest.map(Latest::releasedLater).orElse(List.of()),
+        asLatest.map(Latest::history),
+        named
+            .images(image.version())
+            .filter(other -> named.replacement(other).equals(Optional.of(image)))
+            .map(Image::imageId)
+            .sorted()
+            .toList(),
+        ReadSourceSelector.refusalAtSite(state, image));
+  }
+}

@@ -1,0 +1,78 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.DirectiveMessage;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The rate limit from a region's bandwidth calendar that was last sent to its agents.
+ *
+ * @param bytesPerSecond 0 for off, absent for no limit
+ * @param agents how many agents share it
+ */
+@JsonTypeName("region-rate")
+public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, int agents)
+    implements Entity {
+  public static final String KIND = "region-rate/";
+
+  /**
+   * How many segments may be copied concurrently even under a low rate limit, so that other copies
+   * can use the bandwidth that a slow copy leaves idle.
+   */
+  private static final int SEVERAL = 4;
+
+  public static RegionRateLimit of(EntityLookup state, RegionId region) {
+    return state
+        .find(RegionRateLimit.class, KIND + region)
+        .orElseGet(() -> new RegionRateLimit(region, Optional.empty(), 1));
+  }
+
+  /**
+   * Returns the region's rate limit at this time, from its bandwidth calendar. The limit is divided
+   * among no more agents than there are concurrent segments.
+   */
+  public static RegionRateLimit at(
+      EntityLookup state, RegionId region, int agents, int dispatchedSegments, Instant now) {
+    RegionRateLimit whole =
+        new RegionRateLimit(region, RegionSettings.of(state, region).calendar().rateAt(now), 1);
+    int segments = Math.max(whole.segmentsAtOnce(), dispatchedSegments);
+    return whole.bytesPerSecond.isEmpty()
+        ? whole
+        : new RegionRateLimit(
+            region, whole.bytesPerSecond, Math.max(1, Math.min(agents, segments)));
+  }
+
+  public static DirectiveMessage directive(EntityLookup state, RegionId region) {
+    RegionRateLimit rate = of(state, region);
+    return new DirectiveMessage.RegionDirective(
+        region,
+        rate.bytesPerSecond.map(whole -> whole / rate.agents),
+        RegionSettings.of(state, region).via());
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  public boolean isOff() {
+    return bytesPerSecond.equals(Optional.of(0L));
+  }
+
+  /**
+   * Returns how many segments may run at once. Each segment must get at least {@link
+   * RateLimit#LOWEST}, so that it finishes before its ticket expires.
+   */
+  public int segmentsAtOnce() {
+    return bytesPerSecond
+        .map(
+            rate ->
+                (int)
+                    Math.min(
+                        rate / RateLimit.LOWEST.bytesPerSecond(),
+                        Math.max(SEVERAL, new RateLimit(rate).segmentsAtOnce())))
+        .orElse(Integer.MAX_VALUE);
+  }
+}

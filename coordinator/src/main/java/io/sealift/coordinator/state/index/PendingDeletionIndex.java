@@ -1,0 +1,73 @@
+package io.sealift.coordinator.state.index;
+
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Derived index: the snapshots of each region that wait for their deletion from its store. */
+public final class PendingDeletionIndex {
+  private final EntityLookup state;
+  private final Map<RegionId, NavigableSet<SnapshotId>> waiting = new HashMap<>();
+  private final Set<SnapshotId> handedOut = new HashSet<>();
+  private final Map<RegionId, Integer> counts = new HashMap<>();
+
+  PendingDeletionIndex(EntityLookup state) {
+    this.state = state;
+  }
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    if (before instanceof PendingSnapshotDeletion garbage) {
+      counts.merge(garbage.region(), -1, Integer::sum);
+      leave(garbage);
+    } else if (before instanceof CopyTask task && task.work() instanceof CopyTask.Delete delete) {
+      delete.snapshots().forEach(handedOut::remove);
+      delete.snapshots().forEach(this::enter);
+    }
+    if (after instanceof PendingSnapshotDeletion garbage) {
+      counts.merge(garbage.region(), 1, Integer::sum);
+      enter(garbage.snapshotId());
+    } else if (after instanceof CopyTask task && task.work() instanceof CopyTask.Delete delete) {
+      handedOut.addAll(delete.snapshots());
+      delete.snapshots().forEach(id -> garbage(id).forEach(this::leave));
+    }
+  }
+
+  private List<PendingSnapshotDeletion> garbage(SnapshotId id) {
+    return state.find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id)).stream()
+        .toList();
+  }
+
+  private void enter(SnapshotId id) {
+    if (!handedOut.contains(id)) {
+      garbage(id)
+          .forEach(
+              found -> waiting.computeIfAbsent(found.region(), region -> new TreeSet<>()).add(id));
+    }
+  }
+
+  private void leave(PendingSnapshotDeletion garbage) {
+    SetMultimaps.remove(waiting, garbage.region(), garbage.snapshotId());
+  }
+
+  /** Returns the snapshots of a region that no task deletes yet, ordered by id. */
+  public NavigableSet<SnapshotId> waiting(RegionId region) {
+    return Collections.unmodifiableNavigableSet(
+        waiting.getOrDefault(region, Collections.emptyNavigableSet()));
+  }
+
+  public int count(RegionId region) {
+    return counts.getOrDefault(region, 0);
+  }
+}

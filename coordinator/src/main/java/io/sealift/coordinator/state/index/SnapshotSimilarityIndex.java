@@ -1,0 +1,112 @@
+package io.sealift.coordinator.state.index;
+
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derived index: the available snapshots of each region, by their digests and by the samples of
+ * their sketches. Each search returns a limited number, so it takes no longer with more snapshots.
+ */
+public final class SnapshotSimilarityIndex {
+  /**
+   * How many samples of a sketch are indexed: enough to find a disk that shares a fifth of its
+   * data, in 97 of 100 cases.
+   */
+  private static final int INDEXED_SAMPLES = 32;
+
+  /**
+   * The maximum number of snapshots, newest first, that a search returns for each sketch sample.
+   * Older snapshots are still found through samples that few snapshots share.
+   */
+  private static final int PER_SAMPLE = 8;
+
+  private static final int PER_DIGEST = 100;
+
+  private record SketchSampleKey(AccountId account, RegionId region, int number, int value) {}
+
+  /** The index key of a region's snapshots with one digest. An empty account means all accounts. */
+  private record DigestKey(Optional<AccountId> account, RegionId region, DiskDigest digest) {}
+
+  private record Entry(Instant createdAt, SnapshotId id) implements Comparable<Entry> {
+    @Override
+    public int compareTo(Entry other) {
+      int age = createdAt.compareTo(other.createdAt);
+      return age == 0 ? id.compareTo(other.id) : age;
+    }
+  }
+
+  private final EntityLookup state;
+  private final Map<Record, Set<Entry>> groups = new HashMap<>();
+
+  SnapshotSimilarityIndex(EntityLookup state) {
+    this.state = state;
+  }
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    forEachKey(before, (key, entry) -> SetMultimaps.removeAdded(groups, key, entry));
+    forEachKey(after, (key, entry) -> SetMultimaps.add(groups, key, entry));
+  }
+
+  private static void forEachKey(@Nullable Entity entity, BiConsumer<Record, Entry> action) {
+    if (entity instanceof Snapshot disk && disk.status() == Snapshot.Status.AVAILABLE) {
+      Entry entry = new Entry(disk.createdAt(), disk.snapshotId());
+      Stream.concat(
+              contents(disk.account(), disk.region(), disk),
+              samples(disk.account(), disk.region(), disk))
+          .forEach(key -> action.accept(key, entry));
+    }
+  }
+
+  private static Stream<Record> contents(AccountId account, RegionId region, Snapshot disk) {
+    return Stream.of(
+        new DigestKey(Optional.of(account), region, disk.digest()),
+        new DigestKey(Optional.empty(), region, disk.digest()));
+  }
+
+  private static Stream<Record> samples(AccountId account, RegionId region, Snapshot disk) {
+    return disk.sketch().stream()
+        .flatMap(
+            sketch ->
+                IntStream.range(0, INDEXED_SAMPLES)
+                    .filter(number -> sketch.sample(number) != 0)
+                    .mapToObj(
+                        number ->
+                            new SketchSampleKey(account, region, number, sketch.sample(number))));
+  }
+
+  /**
+   * Returns snapshots in the region that have the disk's digest: first the account's own, then
+   * those of other accounts.
+   */
+  public Stream<Snapshot> equalIn(AccountId account, RegionId region, Snapshot disk) {
+    return newest(contents(account, region, disk), PER_DIGEST);
+  }
+
+  /**
+   * Returns the account's snapshots in the region that are probably similar to the disk, because
+   * their sketches have a sample in common.
+   */
+  public Stream<Snapshot> similarIn(AccountId account, RegionId region, Snapshot disk) {
+    return newest(samples(account, region, disk), PER_SAMPLE);
+  }
+
+  private Stream<Snapshot> newest(Stream<Record> keys, int perKey) {
+    return keys.flatMap(key -> SetMultimaps.descending(groups, key).limit(perKey))
+        .distinct()
+        .flatMap(entry -> state.snapshot(entry.id()).stream());
+  }
+}

@@ -1,0 +1,110 @@
+package io.sealift.agent;
+
+import io.sealift.agent.kms.vault.VaultSettings;
+import io.sealift.agent.store.s3.BucketSettings;
+import io.sealift.net.dial.Proxies;
+import io.sealift.operations.doctor.CheckRunner;
+import io.sealift.operations.doctor.MachineChecks;
+import io.sealift.operations.doctor.NetworkChecks;
+import io.sealift.operations.doctor.SecretRedactor;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.runtime.file.Directories;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The health checks of the disks, certificates and network that an agent's settings name. Both
+ * {@code sealift doctor} and the agent itself run them.
+ */
+public record AgentHealthChecks(RegionAgentSettings settings) {
+  /**
+   * Returns the file for the agent's diagnostic state. It is next to the audit log, because that
+   * directory belongs to this machine alone and survives the loss of the store.
+   */
+  public Optional<Path> notesFile() {
+    return settings
+        .audit()
+        .file()
+        .map(file -> file.resolveSibling("notes-" + settings.agentId() + ".json"));
+  }
+
+  /** The directories that the agent writes, with the bytes that must stay free in each. */
+  public Map<Path, Long> directories() {
+    Map<Path, Long> reserves = new LinkedHashMap<>();
+    reserves.put(settings.storeDirectory(), settings.limits().storeReserve());
+    reserves.putIfAbsent(settings.keys().directory(), 0L);
+    notesFile().ifPresent(file -> reserves.putIfAbsent(Directories.of(file), 0L));
+    return reserves;
+  }
+
+  /** Starts the checks of disks and certificates, in the agent's own process. */
+  void startMachineChecks(CheckRunner list) {
+    directories()
+        .forEach(
+            (directory, reserve) ->
+                list.start("disk", directory, () -> MachineChecks.disk(directory, reserve)));
+    settings
+        .kafka()
+        .clientCertificate()
+        .ifPresent(
+            file ->
+                list.start(
+                    "certificate", file, () -> MachineChecks.certificate(file, Instant.now())));
+  }
+
+  /** Starts the checks of Kafka, and then of the agents that the site fetches from. */
+  public void startNetworkChecks(CheckRunner list, List<NetworkChecks.AgentAddress> sources) {
+    list.startAll(
+        "port",
+        "the network of " + settings.region(),
+        () -> {
+          List<CheckResult> results = new ArrayList<>(NetworkChecks.kafka(settings.kafka()));
+          boolean isCutOff = results.stream().anyMatch(CheckResult::hasFailed);
+          for (NetworkChecks.AgentAddress source : sources) {
+            results.addAll(
+                isCutOff
+                    ? List.of(CheckResult.notChecked("port", "the ports of " + source.region()))
+                    : NetworkChecks.agent(source, Proxies.NONE));
+          }
+          return results;
+        });
+  }
+
+  /**
+   * Turns the agent's readiness into a check result, which fails if {@code whyNot} has a reason.
+   */
+  public CheckResult readiness(Optional<String> whyNot) {
+    return whyNot
+        .map(
+            reason ->
+                CheckResult.failed(
+                    "ready",
+                    "agent %s takes no work: %s".formatted(settings.agentId(), reason),
+                    "fix this cause; the agent's service then continues by itself"))
+        .orElseGet(
+            () ->
+                CheckResult.ok(
+                    "ready",
+                    "agent %s has its store, its keys and the cluster"
+                        .formatted(settings.agentId())));
+  }
+
+  /**
+   * Adds the agent's secrets to the redactor, which removes them from diagnostic output. Call this
+   * before each use of the redactor, because tokens and credentials change.
+   */
+  public SecretRedactor registerSecrets(SecretRedactor redaction) {
+    redaction.learn(System.getenv());
+    redaction.learn(settings.kafka().admin());
+    redaction.learn(settings.keys().passwordFile());
+    settings.keys().command().ifPresent(redaction::learn);
+    settings.keys().vault().map(VaultSettings::tokenFile).ifPresent(redaction::learn);
+    settings.bucket().flatMap(BucketSettings::credentialsFile).ifPresent(redaction::learn);
+    return redaction;
+  }
+}

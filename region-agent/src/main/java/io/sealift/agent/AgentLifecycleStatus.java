@@ -1,0 +1,99 @@
+package io.sealift.agent;
+
+import io.sealift.net.kafka.KafkaHealth;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** The progress of an agent's startup, and the reason why it is waiting. Thread-safe. */
+final class AgentLifecycleStatus {
+  private final KafkaHealth health;
+  private final Consumer<String> waits;
+  private final Consumer<String> serves;
+  private final AtomicBoolean takesTasks = new AtomicBoolean();
+  private final CompletableFuture<Void> joined = new CompletableFuture<>();
+  private final CompletableFuture<Void> servesAlone = new CompletableFuture<>();
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private volatile boolean hasView;
+  private volatile boolean isServing;
+  private volatile String waitsFor = "starting";
+
+  /**
+   * Creates the status of a starting agent. One-line status messages go to {@code waits} until the
+   * agent serves hosts, and to {@code serves} afterwards.
+   */
+  AgentLifecycleStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
+    this.health = health;
+    this.waits = waits;
+    this.serves = serves;
+  }
+
+  KafkaHealth health() {
+    return health;
+  }
+
+  /**
+   * Records that the agent has loaded its saved view. {@code serving} is false if {@code
+   * --max-offline} forbids serving that view yet.
+   */
+  void resumed(boolean serving) {
+    hasView = true;
+    isServing = serving;
+    report("joining the cluster");
+  }
+
+  void waiting(String reason) {
+    waitsFor = reason;
+    report("waiting: " + reason);
+    if (hasView) {
+      servesAlone.complete(null);
+    }
+  }
+
+  private void report(String line) {
+    if (isServing) {
+      serves.accept("serves hosts from its saved view; " + line);
+    } else {
+      waits.accept(hasView ? "refuses hosts because of --max-offline; " + line : line);
+    }
+  }
+
+  void tookTasks() {
+    hasView = true;
+    isServing = true;
+    takesTasks.set(true);
+    waitsFor = "stopping";
+    serves.accept("running");
+    joined.complete(null);
+  }
+
+  /**
+   * Records that the agent no longer takes tasks. Returns true only to the first caller after the
+   * agent has joined.
+   */
+  boolean stopTasks() {
+    return takesTasks.getAndSet(false);
+  }
+
+  Optional<String> whyNotReady() {
+    return takesTasks.get() ? health.problem() : Optional.of(waitsFor);
+  }
+
+  /** Completes when the agent takes tasks. Fails if the cluster refuses the agent. */
+  CompletableFuture<Void> joined() {
+    return joined;
+  }
+
+  /**
+   * Returns a future that completes when the agent has loaded its saved view to serve hosts, but
+   * cannot join the cluster now.
+   */
+  CompletableFuture<Void> servesAlone() {
+    return servesAlone;
+  }
+
+  CompletableFuture<String> failure() {
+    return failure;
+  }
+}

@@ -1,0 +1,146 @@
+package io.sealift.agent;
+
+import io.sealift.agent.kms.local.KeyRingSettings;
+import io.sealift.agent.kms.vault.VaultSettings;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigType;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.config.Loopback;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The settings that protect a region's key ring. */
+public final class KeyRingConfig {
+
+  private static final String NAME = "\\w[\\w.-]*";
+
+  private static final ConfigKey<URI> URL =
+      ConfigKey.optional(
+          "keys.vault.url",
+          new ConfigType<>("URL", KeyRingConfig::url),
+          "Address of Vault. With it, Vault protects the key ring and each new data key. This"
+              + " cannot be undone.");
+  private static final ConfigKey<String> KEY =
+      ConfigKey.optional(
+          "keys.vault.key",
+          matching("MOUNT/NAME", NAME + "(/" + NAME + ")+"),
+          "The region's key in Vault's transit engine, as transit/south.");
+  private static final ConfigKey<Path> TOKEN =
+      ConfigKey.optional(
+          "keys.vault.token.file",
+          ConfigType.PATH,
+          "File with the token for Vault. It is read for each call.");
+  private static final ConfigKey<Path> CA =
+      ConfigKey.optional(
+          "keys.vault.ca",
+          ConfigType.PATH,
+          "Authorities of Vault's certificate, in PEM. Default: those of the machine.");
+  private static final ConfigKey<String> NAMESPACE =
+      ConfigKey.optional(
+          "keys.vault.namespace", matching("a name", "[\\w./-]+"), "Namespace in Vault.");
+  private static final ConfigKey<Boolean> CLEAR_TEXT =
+      ConfigKey.withDefault(
+          "keys.vault.clear-text",
+          ConfigType.BOOLEAN,
+          "false",
+          "Allows http to a Vault on another machine. Anyone on that network can read the token.");
+  private static final ConfigKey<Path> FILE =
+      ConfigKey.optional(
+          "keys.password.file",
+          ConfigType.PATH,
+          "File with the key ring's password. It is created with the ring. Default: password in the"
+              + " ring's directory.");
+  private static final ConfigKey<String> CREDENTIAL =
+      ConfigKey.optional(
+          "keys.password.credential",
+          matching("a name", NAME),
+          "A systemd credential with the key ring's password, in place of the file.");
+  private static final ConfigKey<String> COMMAND =
+      ConfigKey.optional(
+          "keys.password.command",
+          ConfigType.TEXT,
+          "A shell command that prints the key ring's password, in place of the file.");
+
+  public static final List<ConfigKey<?>> KEYS =
+      List.of(URL, KEY, TOKEN, CA, NAMESPACE, CLEAR_TEXT, FILE, CREDENTIAL, COMMAND);
+
+  private KeyRingConfig() {}
+
+  public static List<String> problems(ConfigValues values) {
+    List<String> problems = new ArrayList<>();
+    boolean usesVault = values.isSet(URL);
+    for (ConfigKey<?> key : List.of(KEY, TOKEN)) {
+      if (usesVault && !values.isSet(key)) {
+        problems.add("%s: is required with %s".formatted(key.name(), URL.name()));
+      }
+    }
+    for (ConfigKey<?> key : List.of(KEY, TOKEN, CA, NAMESPACE, CLEAR_TEXT)) {
+      if (!usesVault && values.isSet(key)) {
+        problems.add("%s: needs %s".formatted(key.name(), URL.name()));
+      }
+    }
+    if (!values.find(CLEAR_TEXT).orElse(true)
+        && values
+            .find(URL)
+            .filter(url -> url.getScheme().equals("http") && !Loopback.isLoopback(url.getHost()))
+            .isPresent()) {
+      problems.add(
+          "%s: would send the token unencrypted; use https, or set %s = true"
+              .formatted(URL.name(), CLEAR_TEXT.name()));
+    }
+    if (values.find(CREDENTIAL).isPresent() && values.find(COMMAND).isPresent()) {
+      problems.add(
+          "%s: cannot be set together with %s".formatted(COMMAND.name(), CREDENTIAL.name()));
+    }
+    return problems;
+  }
+
+  /**
+   * Returns the settings of the key ring in this directory. The values must have no {@link
+   * #problems}.
+   */
+  public static KeyRingSettings of(Path directory, ConfigValues values) {
+    return new KeyRingSettings(
+        directory,
+        values.find(FILE).orElse(KeyRingSettings.in(directory).passwordFile()),
+        values.find(CREDENTIAL),
+        values.find(COMMAND),
+        values
+            .find(URL)
+            .map(
+                url ->
+                    new VaultSettings(
+                        url,
+                        values.get(KEY),
+                        values.get(TOKEN),
+                        values.find(CA),
+                        values.find(NAMESPACE))));
+  }
+
+  private static ConfigType<String> matching(String form, String pattern) {
+    return new ConfigType<>(
+        form,
+        text -> {
+          if (!text.matches(pattern)) {
+            throw new IllegalArgumentException("must be " + form);
+          }
+          return text;
+        });
+  }
+
+  private static URI url(String text) {
+    String form = "must be like https://vault.example:8200";
+    try {
+      URI url = new URI(text.replaceFirst("/+$", ""));
+      if (!text.matches("https?://[^@?#]+") || url.getHost() == null || url.getPort() > 65_535) {
+        throw new IllegalArgumentException(form);
+      }
+      return url;
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(form, e);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.sealift.agent;
+
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs an agent's periodic maintenance. Each activity has a separate thread, so that a hung store
+ * does not block the others. Thread-safe.
+ */
+final class MaintenanceScheduler implements AutoCloseable {
+  private final List<BackgroundScheduler> schedules = new ArrayList<>();
+  private boolean closed;
+
+  /** Repeats the work on a new thread with this name. Does nothing after {@link #close}. */
+  synchronized void repeat(String name, Duration period, BackgroundScheduler.Work work) {
+    if (!closed) {
+      BackgroundScheduler schedule = new BackgroundScheduler(name);
+      schedules.add(schedule);
+      schedule.repeat(period, period, work);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    schedules.forEach(BackgroundScheduler::close);
+  }
+}

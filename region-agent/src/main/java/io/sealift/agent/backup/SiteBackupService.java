@@ -1,0 +1,168 @@
+package io.sealift.agent.backup;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingBackupCopy;
+import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.PinnedRecoveryKey;
+import io.sealift.operations.backup.PublicRecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.BackupsChecked;
+import io.sealift.protocol.message.AgentMessage.KeyRingSaved;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.file.BootId;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the state of the site's backups, and answers the coordinator's messages about them. It
+ * remembers nothing about earlier backups, so a restored head office simply asks again. Has a
+ * thread; any thread may call {@link #onMessage}.
+ */
+public final class SiteBackupService implements AutoCloseable {
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  /** An unchanged report is repeated after this many checks. */
+  private static final int QUIET_CHECKS = 30;
+
+  private final QualifiedAgentId agent;
+  private final RegionKeyRing ring;
+  private final PinnedRecoveryKey pin;
+  private final HeadOfficeBackupReceiver held;
+  private final Consumer<AgentMessage> reporter;
+  private final InstantSource clock;
+  private final BackgroundScheduler timer = new BackgroundScheduler("backups");
+
+  // Only the newest pending message of each kind is kept, so a flood of messages cannot fill the
+  // memory.
+  private final AtomicReference<Optional<RecoveryKeys>> wanted =
+      new AtomicReference<>(Optional.empty());
+  private final AtomicReference<Optional<ViewMessage.BackupPiece>> piece =
+      new AtomicReference<>(Optional.empty());
+
+  private Optional<String> saveFailure = Optional.empty();
+  private @Nullable BackupsChecked reported;
+  private long checks;
+
+  /**
+   * Creates the service without starting it. The clock {@code certain} decides when old backups are
+   * deleted, so it must never be ahead.
+   */
+  public SiteBackupService(
+      QualifiedAgentId agent,
+      RegionKeyRing ring,
+      PinnedRecoveryKey pin,
+      Consumer<AgentMessage> reporter,
+      InstantSource clock,
+      InstantSource certain) {
+    this.agent = agent;
+    this.ring = ring;
+    this.pin = pin;
+    this.held = new HeadOfficeBackupReceiver(new BackupDirectory(pin.directory()), clock, certain);
+    this.reporter = reporter;
+    this.clock = clock;
+  }
+
+  /**
+   * Starts the periodic check. Messages received before this call are dropped, because they are old
+   * records of the topic.
+   */
+  public void start() {
+    wanted.set(Optional.empty());
+    piece.set(Optional.empty());
+    timer.repeat(Duration.ZERO, PERIOD, this::check);
+  }
+
+  /** Takes every message of the region's topic, and ignores all but those about backups. */
+  public void onMessage(ViewMessage message) {
+    if (message instanceof ViewMessage.BackupWanted request) {
+      wanted.set(Optional.of(request.recoveryKeys()));
+    } else if (message instanceof ViewMessage.BackupPiece next) {
+      piece.set(Optional.of(next));
+    }
+  }
+
+  void check() {
+    boolean isRepetition = checks++ % QUIET_CHECKS == 0;
+    Optional<KeyRingBackupCopy> copy = copy();
+    // Answer a backup request only if the key ring exists. If its disk is not mounted, the pinned
+    // recovery key would wrongly seem to be missing.
+    Optional<KeyRingSaved> saved =
+        copy.flatMap(own -> wanted.getAndSet(Optional.empty()).flatMap(keys -> save(own, keys)));
+    Optional<PublicRecoveryKey> pinned = Optional.empty();
+    Optional<String> failure = saveFailure;
+    try {
+      pinned = pin.read();
+      piece.getAndSet(Optional.empty()).ifPresent(held::receive);
+      held.update(pinned, isRepetition);
+    } catch (IOException e) {
+      failure =
+          failure.or(
+              () -> Optional.of("cannot keep the head office's backup: " + Directories.reason(e)));
+    }
+    BackupsChecked report =
+        new BackupsChecked(
+            agent.agentId(),
+            agent.region(),
+            BootId.OWN,
+            pinned.map(PublicRecoveryKey::fingerprint),
+            copy.map(KeyRingBackupCopy::state),
+            held.newest(),
+            held.receiving(),
+            held.receivedBytes(),
+            failure.map(UntrustedText::new));
+    if (isRepetition || saved.isPresent() || !report.equals(reported)) {
+      reporter.accept(report);
+      reported = report;
+    }
+    // Send the backup after the report: a coordinator accepts only a backup of the reported state.
+    saved.ifPresent(reporter);
+  }
+
+  private Optional<KeyRingBackupCopy> copy() {
+    try {
+      return ring.copy();
+    } catch (KmsException e) {
+      // Not logged here, because the key ring's monitor already reports the failure.
+      return Optional.empty();
+    }
+  }
+
+  private Optional<KeyRingSaved> save(KeyRingBackupCopy copy, RecoveryKeys keys) {
+    saveFailure = Optional.empty();
+    try {
+      if (!pin.follow(keys)) {
+        return Optional.empty();
+      }
+      byte[] file = copy.sealTo(keys.current(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
+      if (file.length > KeyRingSaved.MAX_BYTES) {
+        throw new IOException(
+            "it needs more than %d KiB; delete unused keys"
+                .formatted(KeyRingSaved.MAX_BYTES >> 10));
+      }
+      return Optional.of(
+          new KeyRingSaved(
+              agent.agentId(), agent.region(), Base64.getEncoder().encodeToString(file)));
+    } catch (IOException e) {
+      saveFailure = Optional.of("cannot back up the key ring: " + Directories.reason(e));
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}

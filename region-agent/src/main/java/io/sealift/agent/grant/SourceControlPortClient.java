@@ -1,0 +1,289 @@
+package io.sealift.agent.grant;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.agent.transfer.AgentSigner;
+import io.sealift.agent.transfer.FingerprintReply;
+import io.sealift.agent.transfer.SignedCall;
+import io.sealift.blocks.patch.FingerprintExchange;
+import io.sealift.model.AgentId;
+import io.sealift.model.DataKeyId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
+import io.sealift.model.TraceParent;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.http.BufferedResponse;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.PinnedTlsClientCache;
+import io.sealift.protocol.message.AgentErrorResponse;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.KeyManagerFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests the data keys and manifests of snapshots from agents of the source region, and answers
+ * their requests for fingerprints. Safe for use by many threads.
+ */
+public final class SourceControlPortClient {
+  public static final String GRANTS = "/v1/grants";
+
+  /** The path prefix for manifests, which is followed by the snapshot's id. */
+  public static final String MANIFESTS = "/v1/manifests/";
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(SourceControlPortClient.class);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
+
+  /**
+   * The timeout for a whole response. The manifest of a full disk of 2 TiB has 9 MiB, which take 75
+   * s at 1 Mbit/s.
+   */
+  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(75);
+
+  private static final int MAX_GRANT_BYTES = 4096;
+
+  private final AgentSigner signer;
+  private final GrantKeyPair grantKeys;
+  private final PinnedTlsClientCache clients;
+
+  /**
+   * Creates a client for requests to other agents.
+   *
+   * @param signer signs requests as this agent
+   * @param grantKeys the key pair that this agent registered for grants
+   * @param certificate presents the certificate that this agent registered
+   */
+  public SourceControlPortClient(
+      AgentSigner signer, GrantKeyPair grantKeys, KeyManagerFactory certificate) {
+    this.clients = new PinnedTlsClientCache(certificate.getKeyManagers());
+    this.signer = signer;
+    this.grantKeys = grantKeys;
+  }
+
+  /**
+   * Requests the data key of the ticket's snapshot. The caller must close the key.
+   *
+   * @param expected the seal id that the snapshot must still have; another id means that it was
+   *     replaced
+   * @param trace the span that needs the key
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code
+   *     SOURCE_GONE} if the snapshot was deleted or replaced, {@code TICKET_REFUSED}, {@code
+   *     NEEDS_UPGRADE}, or the code of the source's key service or store
+   */
+  public DataKey request(
+      AgentRegistered agent, String ticket, DataKeyId expected, TraceParent trace, StopSignal stop)
+      throws FailureException {
+    HttpCall request =
+        request(agent, new SignedCall("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
+    return open(
+        grantKeys,
+        agent.agentId(),
+        answer(agent, request.fetch(new byte[0], MAX_GRANT_BYTES), stop),
+        ticket,
+        expected);
+  }
+
+  /**
+   * Requests the manifest file of a snapshot, which is not authenticated yet.
+   *
+   * @param ticket the ticket for the snapshot's segments
+   * @param trace the span that needs the manifest
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code
+   *     SOURCE_GONE} if the snapshot was deleted, {@code TICKET_REFUSED}, or the code of the
+   *     source's store
+   */
+  public String manifest(
+      AgentRegistered agent, SnapshotId snapshot, String ticket, TraceParent trace, StopSignal stop)
+      throws FailureException {
+    SignedCall call = new SignedCall("GET", MANIFESTS + snapshot, ticket);
+    return answer(
+        agent,
+        request(agent, call, trace, ANSWER_TIMEOUT).fetch(new byte[0], ManifestCodec.MAX_LENGTH),
+        stop);
+  }
+
+  /**
+   * Sends a reply in a fingerprint exchange. Returns the source's next question, or empty if it has
+   * none.
+   *
+   * @param ticket the ticket for the snapshot's segments
+   * @throws FailureException with {@code UNSUPPORTED} if the source refuses the exchange or its
+   *     question is malformed; otherwise as {@link #manifest} does
+   */
+  public Optional<byte[]> exchangeFingerprints(
+      AgentRegistered agent,
+      SnapshotId snapshot,
+      String ticket,
+      FingerprintReply reply,
+      TraceParent trace,
+      StopSignal stop)
+      throws FailureException {
+    HttpCall request =
+        request(
+            agent,
+            new SignedCall("POST", FingerprintReply.PATH + snapshot, ticket),
+            trace,
+            BODY_TIMEOUT);
+    return question(
+        answer(
+            agent, request.fetch(reply.encode(), 2 * FingerprintExchange.MAX_OUTLINE_BYTES), stop));
+  }
+
+  static Optional<byte[]> question(String answer) throws FailureException {
+    try {
+      byte[] question =
+          ForwardCompatibleJson.read(
+                  answer.getBytes(StandardCharsets.UTF_8), FingerprintQuestion.class)
+              .question();
+      return question.length > 0 ? Optional.of(question) : Optional.empty();
+    } catch (NewerReleaseException e) {
+      throw needsUpgrade("the source's question", e);
+    } catch (IOException e) {
+      throw new FailureException(FailureCode.UNSUPPORTED, "the source's question is malformed", e);
+    }
+  }
+
+  /**
+   * The source agent's next request for fingerprints, which it sends as the HTTP response to a
+   * {@link FingerprintReply}.
+   *
+   * @param question base64 in JSON; empty if the fingerprint exchange is complete
+   */
+  @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
+  public record FingerprintQuestion(byte[] question) {}
+
+  private HttpCall request(
+      AgentRegistered agent, SignedCall call, TraceParent trace, Duration timeout) {
+    Map<String, String> headers =
+        Map.of(
+            "Authorization",
+            SignedCall.TICKET_SCHEME + call.ticket(),
+            SignedCall.HEADER,
+            signer.header(call),
+            TraceParent.HEADER,
+            trace.header());
+    return clients.request(agent, call.method(), call.path(), headers, timeout);
+  }
+
+  private static String answer(
+      AgentRegistered agent, CompletableFuture<BufferedResponse> sent, StopSignal stop)
+      throws FailureException {
+    BufferedResponse response =
+        await(sent.orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS), agent, stop);
+    if (response.status() != 200) {
+      throw refused(agent.agentId(), response.status(), response.text());
+    }
+    return response.text();
+  }
+
+  private static BufferedResponse await(
+      CompletableFuture<BufferedResponse> answer, AgentRegistered agent, StopSignal stop)
+      throws FailureException {
+    try {
+      while (true) {
+        stop.check();
+        try {
+          return answer.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+          // The request has its own timeout. This short one only allows the stop signal to be
+          // checked.
+          LOGGER
+              .atTrace()
+              .addKeyValue("agentId", agent.agentId())
+              .log("still waiting for an answer");
+        }
+      }
+    } catch (ExecutionException e) {
+      throw new FailureException(
+          FailureCode.SOURCE_UNREACHABLE,
+          "cannot ask agent %s at %s: %s"
+              .formatted(agent.agentId(), agent.controlEndpoint(), reason(e)),
+          e);
+    } catch (InterruptedException e) {
+      throw InterruptibleWaits.agentStopping(e);
+    } finally {
+      answer.cancel(true);
+    }
+  }
+
+  private static String reason(ExecutionException e) {
+    Throwable cause = e.getCause() == null ? e : e.getCause();
+    return cause instanceof IOException && cause.getMessage() != null
+        ? cause.getMessage()
+        : cause.getClass().getSimpleName();
+  }
+
+  static DataKey open(
+      GrantKeyPair grantKeys, AgentId agent, String body, String ticket, DataKeyId expected)
+      throws FailureException {
+    try {
+      SealedGrant grant =
+          ForwardCompatibleJson.read(body.getBytes(StandardCharsets.UTF_8), SealedGrant.class);
+      if (!grant.sealId().equals(expected)) {
+        throw new FailureException(
+            FailureCode.SOURCE_GONE,
+            "the source snapshot now holds %s, not %s".formatted(grant.sealId(), expected));
+      }
+      return grantKeys
+          .open(grant, ticket)
+          .orElseThrow(() -> unreachable(agent, "cannot open the grant for " + grant.sealId()));
+    } catch (NewerReleaseException e) {
+      throw needsUpgrade("the grant of agent " + agent, e);
+    } catch (IOException e) {
+      throw unreachable(agent, "its grant is malformed");
+    }
+  }
+
+  static FailureException refused(AgentId agent, int status, String body) {
+    return switch (status) {
+      case 401 ->
+          new FailureException(
+              FailureCode.TICKET_REFUSED,
+              "agent %s refuses the request: %s".formatted(agent, oneLine(body)));
+      case 403, 422, 502 -> refusedWithCode(agent, body);
+      case 404 -> new FailureException(FailureCode.SOURCE_GONE, oneLine(body));
+      case NewerReleaseException.HTTP_STATUS ->
+          new FailureException(
+              FailureCode.NEEDS_UPGRADE,
+              "agent %s refuses the request: %s".formatted(agent, oneLine(body)));
+      case 400, 409 -> new FailureException(FailureCode.UNSUPPORTED, oneLine(body));
+      default -> unreachable(agent, "it answered " + status);
+    };
+  }
+
+  private static FailureException refusedWithCode(AgentId agent, String body) {
+    try {
+      AgentErrorResponse refusal = AgentErrorResponse.read(body);
+      return new FailureException(refusal.code(), oneLine(refusal.message()));
+    } catch (IOException e) {
+      return unreachable(agent, "its refusal is malformed");
+    }
+  }
+
+  private static FailureException needsUpgrade(String subject, NewerReleaseException newer) {
+    return new FailureException(
+        FailureCode.NEEDS_UPGRADE, subject + " " + newer.getMessage(), newer);
+  }
+
+  private static FailureException unreachable(AgentId agent, String complaint) {
+    return new FailureException(
+        FailureCode.SOURCE_UNREACHABLE, "cannot ask agent %s: %s".formatted(agent, complaint));
+  }
+
+  private static String oneLine(String text) {
+    return text.strip().replaceAll("[^\\x20-\\x7e]", "?");
+  }
+}

@@ -1,0 +1,120 @@
+package io.sealift.agent.grant;
+
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.agent.snapshot.ManifestCache;
+import io.sealift.agent.transfer.SourceAgentSelector;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
+import io.sealift.model.TraceParent;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.security.signature.Hashes;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the manifests of source snapshots from any live agent of their region, and keeps them for
+ * the next segments. Safe for use by many threads.
+ */
+public final class SourceManifestCache {
+  private final SourceAgentSelector agents;
+  private final SourceControlPortClient client;
+
+  // Holds futures, so that an attempt can be stopped while it waits for another one's request.
+  private final AsyncCache<SnapshotId, VerifiedManifest> known =
+      ManifestCache.limited(VerifiedManifest::manifest).buildAsync();
+
+  /** A source snapshot's verified manifest, and its decrypted segment hashes. */
+  public record VerifiedManifest(Manifest manifest, DiskHashes hashes) {}
+
+  public SourceManifestCache(SourceAgentSelector agents, SourceControlPortClient client) {
+    this.agents = agents;
+    this.client = client;
+  }
+
+  /**
+   * Returns the manifest of the task's source.
+   *
+   * @param dataKey the data key of the source snapshot
+   * @param ticket the ticket for the snapshot's segments
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the manifest describes other bytes
+   *     than the task, or {@code SOURCE_CORRUPT} if it was altered; otherwise as {@link
+   *     SourceControlPortClient#manifest} does
+   */
+  public VerifiedManifest get(
+      TaskMessage.CopySegment task,
+      DataKey dataKey,
+      String ticket,
+      TraceParent trace,
+      StopSignal stop)
+      throws FailureException {
+    SourceSnapshot source = task.snapshot().source().orElseThrow();
+    CompletableFuture<VerifiedManifest> own = new CompletableFuture<>();
+    @Nullable CompletableFuture<VerifiedManifest> other =
+        known.asMap().putIfAbsent(source.snapshotId(), own);
+    @Nullable VerifiedManifest checked = other == null ? null : await(other, stop);
+    try {
+      if (checked == null) {
+        // Fetch the manifest also if another attempt's request failed: that job may only have been
+        // paused.
+        checked = open(source, request(source, task.sourceDigest(), ticket, trace, stop), dataKey);
+      }
+      checked.hashes().require(task.snapshot().digest());
+      return checked;
+    } finally {
+      // After a failed request, the value is null, which removes the future from the cache.
+      own.complete(checked);
+    }
+  }
+
+  private static @Nullable VerifiedManifest await(
+      CompletableFuture<VerifiedManifest> other, StopSignal stop) throws FailureException {
+    while (!other.isDone()) {
+      stop.check();
+      other.copy().completeOnTimeout(null, StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS).join();
+    }
+    return other.join();
+  }
+
+  private byte[] request(
+      SourceSnapshot source, String digest, String ticket, TraceParent trace, StopSignal stop)
+      throws FailureException {
+    SnapshotId snapshot = source.snapshotId();
+    byte[] file =
+        agents
+            .callAny(
+                source.region(),
+                stop,
+                agent -> client.manifest(agent, snapshot, ticket, trace, stop))
+            .getBytes(StandardCharsets.UTF_8);
+    if (!Hashes.sha256Hex(file).equals(digest)) {
+      throw new FailureException(
+          FailureCode.SOURCE_CORRUPT,
+          "the manifest of snapshot %s in region %s was altered"
+              .formatted(snapshot, source.region()));
+    }
+    return file;
+  }
+
+  private static VerifiedManifest open(SourceSnapshot source, byte[] file, DataKey dataKey)
+      throws FailureException {
+    try {
+      Manifest manifest = ManifestCodec.parse(file).claims();
+      return new VerifiedManifest(manifest, manifest.openHashes(dataKey));
+    } catch (EnvelopeException e) {
+      throw new FailureException(
+          e.code(),
+          "manifest of snapshot %s: %s".formatted(source.snapshotId(), e.getMessage()),
+          e);
+    }
+  }
+}

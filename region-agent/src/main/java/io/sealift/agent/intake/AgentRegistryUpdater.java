@@ -1,0 +1,95 @@
+package io.sealift.agent.intake;
+
+import io.sealift.model.IdFormat;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Keeps the registry of agents up to date from the directives: their addresses, and which regions
+ * were removed. It passes every directive on. Thread-safe.
+ */
+public final class AgentRegistryUpdater implements RecordHandler {
+  /** How often {@link #refresh} must be called to keep running agents marked as live. */
+  public static final Duration REFRESH = Duration.ofSeconds(30);
+
+  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+
+  private final Map<QualifiedAgentId, AgentRegistered> running = new HashMap<>();
+  private final AgentRegistry agents;
+  private final InstantSource steady;
+  private final RecordAge age;
+  private final RecordHandler next;
+
+  /** {@code steady} must be the monotonic clock that the agent registry uses. */
+  public AgentRegistryUpdater(
+      AgentRegistry agents, InstantSource steady, RecordAge age, RecordHandler next) {
+    this.agents = agents;
+    this.steady = steady;
+    this.age = age;
+    this.next = next;
+  }
+
+  @Override
+  public void readingFrom(Map<TopicPartition, Long> ends) {
+    age.readingFrom(ends);
+    next.readingFrom(ends);
+  }
+
+  @Override
+  public synchronized void recordsLost(String topic) {
+    running.clear();
+    age.recreated(topic);
+    next.recordsLost(topic);
+  }
+
+  @Override
+  public synchronized void handle(ConsumerRecord<String, byte[]> record) {
+    String key = String.valueOf(record.key());
+    if (key.matches(DirectiveMessage.RegionRemoved.KIND + IdFormat.NAME)) {
+      RegionId region = new RegionId(key.substring(DirectiveMessage.RegionRemoved.KIND.length()));
+      if (record.value() == null) {
+        agents.added(region, steady.instant().minus(age.of(record)));
+      } else {
+        agents.removed(region);
+        running.keySet().removeIf(agent -> agent.region().equals(region));
+      }
+    } else if (record.value() == null) {
+      AgentAddress.agentOf(key).ifPresent(running::remove);
+      AgentAddress.agentOf(key).ifPresent(agents::left);
+    }
+    next.handle(record);
+  }
+
+  /**
+   * Updates the registry if the directive announces an agent's address. Ignores other directives.
+   */
+  public synchronized void onDirective(DirectiveMessage message) {
+    if (message instanceof AgentAddress address) {
+      AgentRegistered agent = address.agent();
+      running.compute(agent.name(), (name, before) -> address.silent() ? null : agent);
+      agents.recordRegistration(
+          agent, steady.instant().minus(address.silent() ? SILENCE : Duration.ZERO));
+    }
+  }
+
+  /**
+   * Marks all running agents as live again, including those to which a request has failed. An agent
+   * counts as running until a coordinator reports it as silent or gone.
+   */
+  public synchronized void refresh() {
+    running.values().forEach(agent -> agents.recordRegistration(agent, steady.instant()));
+  }
+}

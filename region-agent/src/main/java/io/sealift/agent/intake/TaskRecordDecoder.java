@@ -1,0 +1,77 @@
+package io.sealift.agent.intake;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.telemetry.MetricNames;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads tasks from records, and rejects records that are not a task for this region. */
+final class TaskRecordDecoder {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TaskRecordDecoder.class);
+  private final JsonMessageCodec<TaskMessage> codec = JsonMessageCodec.lenient(TaskMessage.class);
+
+  private final RegionId region;
+  private final Counter rejected;
+  private final Timer wait;
+
+  TaskRecordDecoder(RegionId region, MeterRegistry meters) {
+    this.region = region;
+    this.rejected = meters.counter(MetricNames.ATTEMPT_FAILURES, "code", "UNSUPPORTED");
+    this.wait = meters.timer(MetricNames.TASK_WAIT);
+  }
+
+  /**
+   * Returns the record's task. If the record is malformed or for another region, it is logged and
+   * counted, and the result is empty.
+   */
+  Optional<TaskMessage> read(ConsumerRecord<String, byte[]> record) {
+    try {
+      if (record.value() == null) {
+        throw new MessageFormatException("task is empty");
+      }
+      TaskMessage task = decode(record.value());
+      if (!task.head().region().equals(region)) {
+        throw new MessageFormatException("task is for another region");
+      }
+      // The clocks of two machines may differ, so the difference can be negative.
+      wait.record(
+          Math.max(0, System.currentTimeMillis() - record.timestamp()), TimeUnit.MILLISECONDS);
+      return Optional.of(task);
+    } catch (MessageFormatException e) {
+      rejected.increment();
+      LOGGER
+          .atWarn()
+          .addKeyValue("partition", record.partition())
+          .addKeyValue("offset", record.offset())
+          .addKeyValue("reason", e.getMessage())
+          .log("task rejected");
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The fields that a task has in every release, which can be read even from a task of a newer
+   * release.
+   */
+  private record StableTaskFields(TaskHeader head) {}
+
+  private TaskMessage decode(byte[] value) throws MessageFormatException {
+    try {
+      return codec.decode(value);
+    } catch (MessageFormatException e) {
+      String needs = String.valueOf(e.newer().orElseThrow(() -> e).getMessage());
+      return new TaskMessage.UnknownTask(
+          JsonMessageCodec.outline(value, StableTaskFields.class).head(), needs);
+    }
+  }
+}

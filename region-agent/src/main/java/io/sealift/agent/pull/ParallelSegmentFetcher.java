@@ -1,0 +1,161 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.LinkConnectionScaler;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import java.util.BitSet;
+
+/**
+ * Divides the missing blocks of a segment among connections. The attempt's own thread has one. On a
+ * high-latency link, further threads get parts of the segment at the same time, because each lost
+ * packet slows a connection down.
+ */
+final class ParallelSegmentFetcher {
+  /**
+   * The size of a part on a high-latency link: small enough to keep all connections busy until the
+   * end of a segment.
+   */
+  private static final int LONG_LINK_BYTES = 1 << 20;
+
+  /**
+   * A strategy for fetching blocks: whole, or as the windows of a patch. Safe for use by many
+   * threads.
+   */
+  interface FetchStrategy {
+    /** Returns the missing blocks that this strategy should still try to fetch. */
+    BlockSet open();
+
+    /**
+     * Returns a prefix of the blocks that costs about {@code maxBytes} of traffic, with at least
+     * one block.
+     */
+    BlockSet first(BlockSet blocks, long maxBytes);
+
+    /** Returns a fetcher that uses this connection. */
+    PartFetcher over(SegmentDownloader pull);
+  }
+
+  /**
+   * Fetches one part of a segment: a set of blocks that is assigned to the calling thread alone.
+   */
+  @FunctionalInterface
+  interface PartFetcher {
+    void get(BlockSet part) throws FailureException;
+  }
+
+  private final AttemptContext context;
+  private final SegmentDownloader pull;
+  private final FetchStrategy parts;
+  private final LinkConnectionScaler link;
+  private final PullThreads threads;
+
+  /** The missing blocks that a thread is pulling. */
+  private final BitSet taken = new BitSet();
+
+  private ParallelSegmentFetcher(
+      AttemptContext context, SegmentDownloader pull, FetchStrategy parts) {
+    this.context = context;
+    this.pull = pull;
+    this.parts = parts;
+    this.link = pull.link().connections();
+    this.threads = new PullThreads(link, context);
+  }
+
+  /** Fetches parts until the strategy has no block left to try. */
+  static void run(AttemptContext context, SegmentDownloader pull, FetchStrategy parts)
+      throws FailureException {
+    if (!parts.open().isEmpty()) {
+      new ParallelSegmentFetcher(context, pull, parts).run();
+    }
+  }
+
+  private void run() throws FailureException {
+    try (threads) {
+      PartFetcher own = parts.over(pull);
+      for (BlockSet part = awaitPart(); !part.isEmpty(); part = awaitPart()) {
+        get(part, own);
+      }
+    }
+  }
+
+  /**
+   * Takes the next blocks for the attempt's own thread. While other threads pull the last ones,
+   * waits, because a failed thread gives its blocks back. Empty if no block is left.
+   */
+  private synchronized BlockSet awaitPart() throws FailureException {
+    try {
+      BlockSet part = takePart(ownPartBytes());
+      while (part.isEmpty() && !parts.open().isEmpty()) {
+        context.check();
+        wait(StopSignal.CHECK_MILLIS);
+        part = takePart(ownPartBytes());
+      }
+      return part;
+    } catch (InterruptedException e) {
+      throw InterruptibleWaits.agentStopping(e);
+    }
+  }
+
+  /** Takes the next blocks that no thread has taken. */
+  private synchronized BlockSet takePart(long maxBytes) {
+    BlockSet part = parts.first(parts.open().without(taken), maxBytes);
+    taken.or(part.toBitSet());
+    if (part.isEmpty()) {
+      threads.isServed();
+    }
+    return part;
+  }
+
+  private synchronized void giveBack(BlockSet part) {
+    taken.andNot(part.toBitSet());
+    notifyAll();
+  }
+
+  /** Returns how many bytes the attempt's main thread may fetch in one request. */
+  private long ownPartBytes() {
+    return link.hasHighLatency() ? furtherPartBytes() : pull.rate().region().requestBytes();
+  }
+
+  /**
+   * Returns how many bytes an additional thread may fetch as one part. A rate-limited copy gets
+   * small parts, so that it keeps its rate and adapts quickly to a new limit.
+   */
+  private long furtherPartBytes() {
+    return Math.min(
+        Math.min(LONG_LINK_BYTES, pull.rate().region().requestBytes()),
+        context.rateLimiter().bytesPerSecond() / 2 / link.used());
+  }
+
+  /** Starts as many threads as the link needs and as there are parts to pull. */
+  private synchronized void startThreads() {
+    long maxBytes = furtherPartBytes();
+    for (BlockSet part = takePart(maxBytes); !part.isEmpty(); part = takePart(maxBytes)) {
+      BlockSet first = part;
+      if (!threads.start(stop -> getParts(first, stop))) {
+        giveBack(part);
+        return;
+      }
+    }
+  }
+
+  private void getParts(BlockSet first, StopSignal stop) throws FailureException {
+    try (SegmentDownloader another = pull.another(stop)) {
+      PartFetcher getter = parts.over(another);
+      for (BlockSet part = first; !part.isEmpty(); part = takePart(furtherPartBytes())) {
+        get(part, getter);
+      }
+    }
+  }
+
+  private void get(BlockSet part, PartFetcher getter) throws FailureException {
+    try {
+      startThreads();
+      getter.get(part);
+    } finally {
+      giveBack(part);
+    }
+  }
+}

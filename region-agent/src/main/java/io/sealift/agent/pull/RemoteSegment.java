@@ -1,0 +1,103 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.BlockBufferPool;
+import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentHead;
+import io.sealift.agent.envelope.SegmentOpener;
+import io.sealift.agent.envelope.TamperedBlockException;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.model.FailureException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A segment at its source, and the key that opens its blocks. Its head is fetched when it is first
+ * needed, so a segment that has not changed costs no request.
+ */
+public final class RemoteSegment implements AutoCloseable {
+  private final DataKey dataKey;
+  private final SealContext content;
+  private final DiskHashes disk;
+  private final BlockBufferPool.Lease buffers;
+  private final StageTimer timer;
+  private @Nullable SegmentOpener opener;
+
+  /**
+   * Creates a segment that is fetched lazily.
+   *
+   * @param dataKey the source snapshot's data key, which the caller closes
+   * @param disk the disk's hashes, already checked against the digest
+   */
+  public RemoteSegment(
+      DataKey dataKey,
+      SealContext content,
+      DiskHashes disk,
+      BlockBufferPool.Lease buffers,
+      StageTimer timer) {
+    this.dataKey = dataKey;
+    this.content = content;
+    this.disk = disk;
+    this.buffers = buffers;
+    this.timer = timer;
+  }
+
+  /**
+   * Returns the segment's block table. The first call fetches it, and checks its hashes against the
+   * digest. Each calling thread must pass a separate {@link SegmentDownloader}.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the hashes differ, {@code
+   *     SOURCE_CORRUPT} or {@code TRANSFER_CORRUPT} if the head is damaged, or {@code
+   *     SOURCE_UNREACHABLE}
+   */
+  public synchronized SegmentHead head(SegmentDownloader pull) throws FailureException {
+    if (opener == null) {
+      SegmentOpener fetched = new SegmentOpener(dataKey, content, pull.segment(), pull.head());
+      try {
+        disk.require(fetched.head().hashes());
+      } catch (FailureException e) {
+        fetched.close();
+        throw e;
+      }
+      opener = fetched;
+      timer.lap(StageTimer.Stage.OPEN);
+    }
+    return opener.head();
+  }
+
+  /**
+   * Fails with {@code DIGEST_MISMATCH} unless these block hashes match the disk's verified hashes.
+   */
+  void require(BlockHashes hashes) throws FailureException {
+    disk.require(hashes);
+  }
+
+  PatchKey.KeyMaterial patchKeys(byte[] olderSecret) {
+    return new PatchKey.KeyMaterial(dataKey, content, olderSecret);
+  }
+
+  BlockBufferPool.Lease buffers() {
+    return buffers;
+  }
+
+  /**
+   * Decrypts a frame, which is between the start and the limit of the buffer. Returns its length.
+   */
+  synchronized int open(int block, ByteBuffer sealed, byte[] frame) throws TamperedBlockException {
+    sealed.get(0, buffers.cipher(), 0, sealed.limit());
+    int length = Objects.requireNonNull(opener).open(block, buffers.cipher(), frame);
+    timer.lap(StageTimer.Stage.OPEN);
+    return length;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (opener != null) {
+      opener.close();
+    }
+  }
+}

@@ -1,0 +1,376 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.envelope.SegmentHead;
+import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.TamperedBlockException;
+import io.sealift.agent.transfer.BlockClient;
+import io.sealift.agent.transfer.BlockPortUrlPath;
+import io.sealift.agent.transfer.SegmentResponseBody;
+import io.sealift.agent.transfer.SourceAgentSelector;
+import io.sealift.blocks.transfer.LinkSpeedEstimator;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.StopSignal;
+import io.sealift.net.http.ByteRange;
+import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.TransferMode;
+import io.sealift.security.signature.Hashes;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pulls one sealed segment or its patch from its region, from any agent that serves it. If a
+ * connection breaks, the next one continues at the same byte. A block that does not open is fetched
+ * again a few times. Confined to one thread.
+ */
+public final class SegmentDownloader implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SegmentDownloader.class);
+  private static final int MAX_FETCHES = 4;
+  private static final int MAX_BREAKS = 2;
+
+  /** The segment to pull, and the transfer mode that the user chose. */
+  public record SegmentRequest(
+      SourceSnapshot source,
+      SnapshotGeometry geometry,
+      SegmentReceipt receipt,
+      String ticket,
+      TransferMode transfer) {
+    String name() {
+      return "segment %d of snapshot %s in region %s"
+          .formatted(receipt.segment(), source.snapshotId(), source.region());
+    }
+  }
+
+  private final SourceRegionClients sources;
+  private final AttemptContext context;
+  private final SegmentRequest wanted;
+  private final StageTimer timer;
+  private final StopSignal stop;
+  private final AtomicLong receivedBytes;
+  private final PullRateLimiter rate;
+  private String path = "";
+  private List<ByteRange> needed;
+  private @Nullable SegmentResponseBody body;
+  private @Nullable QualifiedAgentId serving;
+  private long lastReadNanos;
+  private boolean needsAll;
+
+  /**
+   * The seed that selects the source agent. All parts come from the same agent, which reads the
+   * segment from its bucket only once.
+   */
+  private long order = ThreadLocalRandom.current().nextLong();
+
+  private long receivedAtNanos = System.nanoTime();
+
+  public SegmentDownloader(
+      SourceRegionClients sources,
+      AttemptContext context,
+      SegmentRequest wanted,
+      StageTimer timer) {
+    this(sources, context, wanted, timer, context, new AtomicLong());
+  }
+
+  private SegmentDownloader(
+      SourceRegionClients sources,
+      AttemptContext context,
+      SegmentRequest wanted,
+      StageTimer timer,
+      StopSignal stop,
+      AtomicLong receivedBytes) {
+    this.sources = sources;
+    this.context = context;
+    this.wanted = wanted;
+    this.timer = timer;
+    this.stop = stop;
+    this.rate = new PullRateLimiter(context, wanted.source().region(), timer, stop);
+    this.receivedBytes = receivedBytes;
+    this.needed = List.of();
+  }
+
+  /** Returns a pull of the same segment for another thread. Both count their bytes together. */
+  SegmentDownloader another(StopSignal stopAnother) {
+    SegmentDownloader another =
+        new SegmentDownloader(sources, context, wanted, timer, stopAnother, receivedBytes);
+    another.order = order;
+    return another;
+  }
+
+  InboundLinks.Link link() {
+    return sources.links().from(wanted.source().region());
+  }
+
+  LinkSpeedEstimator speed() {
+    return link().speeds().get(context.head().jobId());
+  }
+
+  /** Whether a patch is faster than whole blocks, according to the measurements so far. */
+  LinkSpeedEstimator.SendMode way() {
+    return speed().sendMode(wanted.transfer(), rate.bytesPerSecond());
+  }
+
+  /** Whether a patch is already preferred to whole blocks, so no link speed test is needed. */
+  public boolean prefersPatch() {
+    return way() == LinkSpeedEstimator.SendMode.PATCH;
+  }
+
+  SegmentRequest wanted() {
+    return wanted;
+  }
+
+  /**
+   * Switches to the agent that all sites ask for this snapshot's patches, so that only one makes
+   * them.
+   */
+  void askPatchMaker() {
+    disconnect();
+    order = wanted.source().snapshotId().value().hashCode();
+  }
+
+  /** Returns the URL path of the segment's file or patch at the source agent's block port. */
+  String path(BlockPortUrlPath.Kind kind) {
+    return BlockPortUrlPath.of(kind, wanted.source().snapshotId(), segment());
+  }
+
+  /** Requests only these parts of a file from now on, which must be read in ascending order. */
+  void need(String file, List<ByteRange> ranges) {
+    if (!file.equals(path)) {
+      disconnect();
+    }
+    path = file;
+    needed = ranges;
+  }
+
+  PullRateLimiter rate() {
+    return rate;
+  }
+
+  /** Requests only these blocks from now on, which must be read in ascending order. */
+  void need(SegmentHead head, BitSet blocks) {
+    need(path(BlockPortUrlPath.Kind.SEGMENTS), head.rangesOf(blocks));
+  }
+
+  /** Whether the byte at this position of the file is in the ranges set by {@link #need}. */
+  boolean needs(long offset) {
+    return needed.stream().anyMatch(range -> range.first() <= offset && offset < range.end());
+  }
+
+  /** Counts the bytes that have crossed the link for this segment. */
+  public AtomicLong receivedBytes() {
+    return receivedBytes;
+  }
+
+  private void received(long bytes) {
+    receivedBytes.addAndGet(bytes);
+    long now = System.nanoTime();
+    link().rate().arrived(bytes, receivedAtNanos, now);
+    receivedAtNanos = now;
+    timer.lap(StageTimer.Stage.NETWORK);
+  }
+
+  private int headLength() {
+    return SegmentSealer.headLength(wanted.geometry(), wanted.receipt().segment());
+  }
+
+  int segment() {
+    return wanted.receipt().segment();
+  }
+
+  /**
+   * Declares that no block can be reused locally. One request may then get the head and all blocks.
+   */
+  public void expectAllBlocks() {
+    needsAll = true;
+  }
+
+  /** Returns the segment's head, checked against its hash in the source's manifest. */
+  byte[] head() throws FailureException {
+    boolean isOneRequest =
+        needsAll && !rate.region().isLimited() && !link().connections().hasHighLatency();
+
+    byte[] bytes = new byte[headLength()];
+    need(
+        path(BlockPortUrlPath.Kind.SEGMENTS),
+        List.of(new ByteRange(0, isOneRequest ? wanted.receipt().storedBytes() : bytes.length)));
+    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
+      readAt(0, ByteBuffer.wrap(bytes));
+      if (Hashes.sha256Hex(bytes).equals(wanted.receipt().digest())) {
+        return bytes;
+      }
+      LOGGER
+          .atWarn()
+          .addKeyValue("source", wanted.name())
+          .log("bad segment head, fetching it again");
+      chooseAgentAgain();
+    }
+    throw damaged("the head", 0);
+  }
+
+  /** Reads the end of a file that was requested whole, so that its connection can be used again. */
+  void skipPadding(SegmentHead head, ByteBuffer buffer) throws FailureException {
+    long offset = head.paddingOffset();
+    if (offset < head.fileLength() && body != null && body.isAt(offset)) {
+      needed = List.of(new ByteRange(offset, head.fileLength()));
+      readAt(offset, buffer.clear().limit((int) (head.fileLength() - offset)));
+    }
+  }
+
+  /** Reads a block's ciphertext into the buffer, and lets the caller open and check it. */
+  void block(SegmentHead head, int block, ByteBuffer target, BlockDecryptor opener)
+      throws FailureException {
+    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
+      readAt(head.offset(block), target.rewind());
+      try {
+        opener.open();
+        return;
+      } catch (TamperedBlockException e) {
+        LOGGER
+            .atWarn()
+            .addKeyValue("source", wanted.name())
+            .addKeyValue("blockIndex", block)
+            .log("bad block, fetching it again");
+        chooseAgentAgain();
+      }
+    }
+    throw damaged("block " + block, block);
+  }
+
+  <T> T ask(SourceAgentSelector.Call<T> call) throws FailureException {
+    return sources.agents().callAny(wanted.source().region(), order, stop, call);
+  }
+
+  private void chooseAgentAgain() {
+    disconnect();
+    order = ThreadLocalRandom.current().nextLong();
+  }
+
+  /** Opens the block that has arrived. */
+  @FunctionalInterface
+  interface BlockDecryptor {
+    void open() throws FailureException;
+  }
+
+  /** How long the bytes of the last read took to arrive, after the first ones were there. */
+  long lastReadNanos() {
+    return lastReadNanos;
+  }
+
+  /**
+   * Asks the source to check its own head and block. An attacker can send the same wrong bytes each
+   * time, so only a signed refusal means that the source is damaged.
+   */
+  private FailureException damaged(String part, int block) {
+    String what = part + " of " + wanted.name();
+    BlockClient.RangeRequest check =
+        new BlockClient.RangeRequest(
+            BlockPortUrlPath.ofCheck(wanted.source().snapshotId(), segment(), block),
+            List.of(new ByteRange(0, 1)),
+            wanted.ticket());
+    try {
+      ask(agent -> sources.blocks().pull(agent, check, stop)).close();
+      return new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
+    } catch (FailureException e) {
+      return switch (e.code()) {
+        case SOURCE_CORRUPT ->
+            new FailureException(e.code(), what + " is damaged at the source", e);
+        case UNSUPPORTED ->
+            new FailureException(
+                FailureCode.TRANSFER_CORRUPT,
+                what + " arrived damaged, and the source cannot check it",
+                e);
+        default -> e;
+      };
+    }
+  }
+
+  /** Fills the buffer from this offset of the remote file. Reconnects if the connection breaks. */
+  void readAt(long offset, ByteBuffer target) throws FailureException {
+    int start = target.position();
+    stop.check();
+    rate.read(target.remaining());
+    for (int breaks = 0; ; breaks++) {
+      long tried = System.nanoTime();
+      try {
+        target.position(start);
+        SegmentResponseBody from = connected(offset);
+        long began = System.nanoTime();
+        from.readFully(target);
+        lastReadNanos = System.nanoTime() - began;
+        link()
+            .connections()
+            .arrived(target.position() - start, from.roundTripNanos(), System.nanoTime());
+        received(target.position() - start);
+        return;
+      } catch (FailureException e) {
+        // If connecting has timed out, no source agent answers. Then fail now instead of retrying.
+        boolean isSilent =
+            body == null && System.nanoTime() - tried > SourceAgentSelector.TIMEOUT.toNanos();
+        disconnect();
+        @Nullable QualifiedAgentId failed = serving;
+        if (failed != null) {
+          // Record this source agent's failure, so that the retry prefers another agent.
+          sources.agents().failed(failed, e);
+        }
+        if (breaks >= MAX_BREAKS || isSilent || !SourceAgentSelector.retryMayHelp(e.code())) {
+          throw e;
+        }
+        LOGGER
+            .atInfo()
+            .addKeyValue("source", wanted.name())
+            .addKeyValue("offset", offset)
+            .addKeyValue("reason", e.getMessage())
+            .log("connection lost, continuing at the same byte");
+      }
+    }
+  }
+
+  private SegmentResponseBody connected(long offset) throws FailureException {
+    SegmentResponseBody current = body;
+    if (current != null && current.isAt(offset)) {
+      return current;
+    }
+    disconnect();
+    BlockClient.RangeRequest pull =
+        new BlockClient.RangeRequest(path, neededFrom(offset), wanted.ticket());
+    SegmentResponseBody opened =
+        ask(
+            agent -> {
+              serving = agent.name();
+              return sources.blocks().pull(agent, pull, stop);
+            });
+    body = opened;
+    timer.lap(StageTimer.Stage.SOURCE);
+    return opened;
+  }
+
+  private List<ByteRange> neededFrom(long offset) {
+    return needed.stream()
+        .filter(range -> range.end() > offset)
+        .map(range -> new ByteRange(Math.max(offset, range.first()), range.end()))
+        .limit(BlockClient.RangeRequest.MAX_RANGES)
+        .toList();
+  }
+
+  void disconnect() {
+    if (body != null) {
+      body.close();
+      body = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    disconnect();
+  }
+}

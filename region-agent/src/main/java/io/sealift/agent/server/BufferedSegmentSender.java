@@ -1,0 +1,110 @@
+package io.sealift.agent.server;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.store.StoredFile;
+import io.sealift.agent.transfer.HttpRefusalException;
+import io.sealift.net.http.ByteRange;
+import io.sealift.runtime.telemetry.MetricNames;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Streams segment files from a bucket to other agents through a buffer, because {@code sendfile}
+ * works only for local files. A slow reader holds one piece of memory, and no thread. Safe for use
+ * by many threads.
+ */
+final class BufferedSegmentSender {
+  private static final Logger LOGGER = LoggerFactory.getLogger(BufferedSegmentSender.class);
+
+  private static final int PIECES = 32;
+  private static final int MIN_PIECE_BYTES = 64 << 10;
+  private static final int MAX_PIECE_BYTES = 512 << 10;
+
+  private final Vertx vertx;
+  private final Semaphore memory;
+  private final Counter sentBytes;
+
+  /** Creates the relay. {@code memory} limits its buffers, with one permit for each byte. */
+  BufferedSegmentSender(Vertx vertx, Semaphore memory, MeterRegistry meters) {
+    this.vertx = vertx;
+    this.memory = memory;
+    this.sentBytes = meters.counter(MetricNames.BYTES, "path", "relayed");
+  }
+
+  /**
+   * Takes ownership of the file, and returns an action that sends the byte range as the response
+   * body. The action must run on the event loop.
+   */
+  Runnable prepare(HttpServerRequest request, StoredFile file, ByteRange range)
+      throws HttpRefusalException {
+    int bytes = pieceBytes(range.length());
+    if (!memory.tryAcquire(bytes)) {
+      file.close();
+      throw new HttpRefusalException(503, "agent is sending too many other blocks");
+    }
+    RelayedResponse answer =
+        new RelayedResponse(request, file, ByteBuffer.allocate(bytes), range.end());
+    return () -> {
+      request.response().putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(range.length()));
+      send(answer, range.first());
+    };
+  }
+
+  /**
+   * Returns the buffer size for a range. A single block is sent in one piece, because the client
+   * measures the link with it. High-latency links ask for many short ranges at the same time, so
+   * these get small pieces.
+   */
+  private static int pieceBytes(long rangeBytes) {
+    return (int)
+        (rangeBytes <= MAX_PIECE_BYTES
+            ? rangeBytes
+            : Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, rangeBytes / PIECES)));
+  }
+
+  private record RelayedResponse(
+      HttpServerRequest request, StoredFile file, ByteBuffer piece, long end) {}
+
+  private void send(RelayedResponse answer, long position) {
+    int length = (int) Math.min(answer.piece().capacity(), answer.end() - position);
+    boolean isLast = position + length == answer.end();
+    HttpServerResponse response = answer.request().response();
+    vertx
+        .executeBlocking(
+            () -> {
+              answer.file().read(answer.piece().clear().limit(length), position);
+              return ZeroCopyBuffers.written(answer.piece());
+            },
+            false)
+        .compose(bytes -> isLast ? response.end(bytes) : response.write(bytes))
+        .onSuccess(
+            sent -> {
+              sentBytes.increment(length);
+              if (isLast) {
+                release(answer);
+              } else {
+                send(answer, position + length);
+              }
+            })
+        .onFailure(
+            problem -> {
+              // Only close the connection: the client retries, and then gets the error.
+              LOGGER.atDebug().setCause(problem).log("segment was not sent to its end");
+              answer.request().connection().close();
+              release(answer);
+            });
+  }
+
+  private void release(RelayedResponse answer) {
+    memory.release(answer.piece().capacity());
+    vertx.executeBlocking(Executors.callable(answer.file()::close), false);
+  }
+}

@@ -1,0 +1,160 @@
+package io.sealift.agent.server;
+
+import io.sealift.agent.server.PendingTransferRegistry.AnnouncedTransfer;
+import io.sealift.agent.transfer.HttpRefusalException;
+import io.sealift.agent.transfer.TicketAuthorizer;
+import io.sealift.model.IdSource;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
+import io.sealift.model.TraceParent;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.protocol.message.SegmentTransferHandshake;
+import io.sealift.protocol.message.TransferMode;
+import io.sealift.security.cipher.TransferCipher;
+import io.sealift.security.ticket.TransferTicket;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Handles the control port request with which a client announces a read session, or the upload or
+ * download of one segment. After this authorization, the client transfers the data at the block
+ * port. Safe for use by many threads.
+ */
+public final class TransferSetupHandler {
+  static final Pattern PATH =
+      Pattern.compile("/v1/(uploads|downloads)/(s-[a-z0-9]{1,32})/(\\d{1,9})");
+
+  private static final Pattern SESSION = Pattern.compile("/v1/(reads)/(s-[a-z0-9]{1,32})");
+
+  private final ReadSessions sessions = new ReadSessions();
+  private final TicketAuthorizer gate;
+  private final HostApiHandler hosts;
+  private final IdSource ids;
+  private final PendingTransferRegistry announced = new PendingTransferRegistry(System::nanoTime);
+
+  public TransferSetupHandler(TicketAuthorizer gate, HostApiHandler hosts, IdSource ids) {
+    this.gate = gate;
+    this.hosts = hosts;
+    this.ids = ids;
+  }
+
+  /** Whether a request, at the control port or the block port, is for the transfer of a segment. */
+  static boolean handles(HttpServerRequest request) {
+    return request.method().equals(HttpMethod.POST)
+        && PATH.matcher(String.valueOf(request.path())).matches();
+  }
+
+  /** Whether a request at the control port announces a read session. */
+  static boolean opensSession(HttpServerRequest request) {
+    return request.method().equals(HttpMethod.POST)
+        && SESSION.matcher(String.valueOf(request.path())).matches();
+  }
+
+  /**
+   * Authorizes and registers the transfer that a client announces. Returns the block port's
+   * address, and the id with which the client starts the transfer there.
+   */
+  SegmentTransferHandshake.Ready accept(
+      HttpServerRequest request, byte[] body, TraceParent trace, Endpoint blockPort)
+      throws HttpRefusalException {
+    boolean isSession = opensSession(request);
+    Matcher path = (isSession ? SESSION : PATH).matcher(request.path());
+    if (!path.matches()) {
+      throw new HttpRefusalException(404, "no such resource");
+    }
+    AuthorizedTransfer admitted =
+        admit(request, path.group(1), new SnapshotId(path.group(2)), trace);
+    SegmentTransferHandshake.Start start = read(body);
+    String id = ids.next();
+    AnnouncedTransfer accepted =
+        new AnnouncedTransfer(
+            request.path(),
+            admitted.ticket(),
+            admitted.stop(),
+            key(start),
+            start.transfer().orElse(TransferMode.FULL),
+            trace);
+    if (isSession) {
+      sessions.add(id, accepted);
+    } else {
+      announced.add(id, accepted);
+    }
+    return new SegmentTransferHandshake.Ready(blockPort, id);
+  }
+
+  /** An authorized transfer. {@code stop} ends it when the user's permission ends. */
+  record AuthorizedTransfer(TransferTicket.OfUser ticket, StopSignal stop) {}
+
+  /**
+   * Authorizes a transfer by the request's ticket, or by a host's proof that it holds an access
+   * key.
+   *
+   * @param kind as in the path: {@code uploads}, {@code downloads} or {@code reads}
+   */
+  AuthorizedTransfer admit(
+      HttpServerRequest request, String kind, SnapshotId snapshot, TraceParent trace)
+      throws HttpRefusalException {
+    boolean isUpload = kind.equals("uploads");
+    Optional<AuthorizedTransfer> host =
+        isUpload ? Optional.empty() : hosts.admit(request, snapshot, trace);
+    if (host.isPresent()) {
+      return host.get();
+    }
+    Class<? extends TransferTicket.OfUser> type =
+        isUpload ? TransferTicket.Upload.class : TransferTicket.Download.class;
+    TransferTicket.OfUser ticket = gate.require(request, type);
+    if (!ticket.snapshotId().equals(snapshot)) {
+      throw new HttpRefusalException(401, "ticket is for something else");
+    }
+    return new AuthorizedTransfer(
+        ticket,
+        kind.equals("reads")
+            ? gate.untilExpiry(request, ticket)
+            : gate.untilWithdrawn(request, ticket));
+  }
+
+  /** Starts the transfer that a request at the block port names. Empty if it is not announced. */
+  Optional<AnnouncedTransfer> start(HttpServerRequest request) {
+    return announced.start(
+        String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)), request.path());
+  }
+
+  ReadSessions sessions() {
+    return sessions;
+  }
+
+  private static SegmentTransferHandshake.Start read(byte[] body) throws HttpRefusalException {
+    try {
+      return ForwardCompatibleJson.read(body, SegmentTransferHandshake.Start.class);
+    } catch (NewerReleaseException e) {
+      throw new HttpRefusalException(400, "for this transfer, the site " + e.getMessage());
+    } catch (IOException e) {
+      throw new HttpRefusalException(400, "the body is malformed");
+    }
+  }
+
+  private static byte[] key(SegmentTransferHandshake.Start start) throws HttpRefusalException {
+    byte[] key = decode(start.key());
+    if (key.length != TransferCipher.KEY_LENGTH) {
+      throw new HttpRefusalException(
+          400, "key must have %d bytes".formatted(TransferCipher.KEY_LENGTH));
+    }
+    return key;
+  }
+
+  private static byte[] decode(String base64) throws HttpRefusalException {
+    try {
+      return Base64.getDecoder().decode(base64);
+    } catch (IllegalArgumentException e) {
+      throw new HttpRefusalException(400, "the body is malformed");
+    }
+  }
+}

@@ -1,0 +1,281 @@
+package io.sealift.agent.site;
+
+import io.sealift.model.ReadableTime;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.HostAccessKeyProof;
+import io.sealift.protocol.view.HostApi.Greeting;
+import io.sealift.protocol.view.HostApi.ImageSelector;
+import io.sealift.protocol.view.HostApi.OfflineStatus;
+import io.sealift.protocol.view.HostApi.SiteImages;
+import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.TextSigner;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Decides from the newest view what a host may do. Each method refuses with a {@link
+ * RefusedException}. Safe for use by many threads.
+ */
+public final class HostAuthorizer {
+
+  /**
+   * How long without a coordinator's message until the site counts as offline, if Kafka is also
+   * unreachable. Otherwise a longer limit applies, because coordinators announce their time only
+   * once a minute.
+   */
+  private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
+
+  private final RegionId region;
+  private final CoordinatorTime time;
+  private final InstantSource steady;
+  private final ChallengeIssuer challenges;
+  private final Set<String> usedKeys = ConcurrentHashMap.newKeySet();
+
+  private volatile Optional<SiteView> view = Optional.empty();
+  private volatile Optional<TextSigner> signer = Optional.empty();
+  private volatile Optional<Instant> joinedAt = Optional.empty();
+  private volatile Optional<NewerReleaseException> newer = Optional.empty();
+  private volatile boolean isCaughtUp;
+  private volatile BooleanSupplier isCutOff = () -> false;
+
+  /** {@code steady} must be a monotonic clock. */
+  public HostAuthorizer(RegionId region, CoordinatorTime time, InstantSource steady) {
+    this.region = region;
+    this.time = time;
+    this.steady = steady;
+    this.challenges = new ChallengeIssuer(steady);
+  }
+
+  /**
+   * Sets the test for an unreachable Kafka. While it is true, the site counts as offline sooner
+   * after the last message from a coordinator.
+   */
+  public void cutOffWhen(BooleanSupplier isKafkaUnreachable) {
+    isCutOff = isKafkaUnreachable;
+  }
+
+  private Duration aloneAfter() {
+    return isCutOff.getAsBoolean() ? CUT_OFF_AFTER : AgentMessage.RESTING_SILENCE;
+  }
+
+  public RegionId region() {
+    return region;
+  }
+
+  /**
+   * Returns the response to a host's first request: the agent's signed certificate hash, and a new
+   * challenge that the host must sign to authenticate.
+   *
+   * @throws RefusedException with {@code UNAVAILABLE} if the agent has no signing key yet
+   */
+  public Greeting greet(String certificateSha256) {
+    String signature = Greeting.sign(signer.orElseThrow(this::noView), region, certificateSha256);
+    return new Greeting(
+        certificateSha256,
+        signature,
+        challenges.next(certificateSha256),
+        alone(),
+        Optional.empty());
+  }
+
+  /**
+   * Returns the access key that has signed the proof. {@link #require} checks its rights.
+   *
+   * @throws RefusedException with {@code UNAUTHENTICATED} for an invalid challenge, {@code
+   *     UNKNOWN_ACCESS_KEY} for an unknown key or a wrong signature, or {@code UNAVAILABLE} without
+   *     a usable view
+   */
+  public HostAccessKey authenticate(HostAccessKeyProof proof) {
+    SiteView newest = usableView();
+    if (!challenges.isValid(proof.challenge())) {
+      throw new RefusedException(
+          RefusalReason.UNAUTHENTICATED, "", "the challenge has expired, or is from another agent");
+    }
+    HostAccessKey key =
+        newest
+            .accessKey(proof.accessKeyId())
+            .filter(found -> proof.isSignedBy(found, region))
+            .orElseThrow(HostAuthorizer::unknownKey);
+    usedKeys.add(key.accessKeyId());
+    return key;
+  }
+
+  /**
+   * The site's newest view, and the caller's access key with the permissions that this view gives
+   * it.
+   */
+  record Rights(SiteView view, HostAccessKey key) {}
+
+  Rights require(HostAccessKey caller) {
+    SiteView newest = usableView();
+    HostAccessKey key =
+        newest
+            .accessKey(caller.accessKeyId())
+            .filter(found -> found.publicKey().equals(caller.publicKey()))
+            .orElseThrow(HostAuthorizer::unknownKey);
+    if (key.expiresAt().filter(end -> !time.now().isBefore(end)).isPresent()) {
+      throw new RefusedException(
+          RefusalReason.EXPIRED_ACCESS_KEY, "", ReadableTime.utc(key.expiresAt().get()));
+    }
+    newest.head().maxOfflineSeconds().ifPresent(this::requireContact);
+    return new Rights(newest, key);
+  }
+
+  /**
+   * Whether the site refuses all hosts, because it has a {@code --max-offline} limit and has not
+   * heard from a coordinator since the agent started.
+   */
+  boolean awaitsCoordinator() {
+    return view.flatMap(own -> own.head().maxOfflineSeconds()).isPresent()
+        && (time.silence().isEmpty() || !isCaughtUp);
+  }
+
+  private void requireContact(long maxSeconds) {
+    // After a restart, refuse hosts until a coordinator is heard, because the agent cannot know how
+    // long the site was offline.
+    Optional<Duration> silence = time.silence();
+    if (silence.isEmpty() || !isCaughtUp) {
+      throw RefusedException.unavailable(
+          "",
+          "region %s has a --max-offline limit, and has not reached the head office since its agent started"
+              .formatted(region));
+    }
+    if (silence.get().compareTo(aloneAfter()) > 0 && silence.get().toSeconds() >= maxSeconds) {
+      throw RefusedException.unavailable(
+          "",
+          "region %s has not reached the head office since %s, which is longer than its --max-offline limit"
+              .formatted(region, ReadableTime.utc(lastHeard())));
+    }
+  }
+
+  /**
+   * Returns the matching images that the caller may see.
+   *
+   * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code EXPIRED_ACCESS_KEY}, or {@code
+   *     UNAVAILABLE} without a usable view or after the offline limit
+   */
+  public SiteImages find(HostAccessKey caller, ImageSelector choice) {
+    Rights now = require(caller);
+    return new SiteImages(now.view().find(now.key(), choice), now.key().transfer(), alone());
+  }
+
+  /**
+   * Checks that the caller may read the snapshot, and returns the snapshot's expected digest. The
+   * check is cheap, so a running transfer can repeat it.
+   *
+   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the
+   *     image's own refusal, or as {@link #find} does
+   */
+  public DiskDigest requireReadable(HostAccessKey caller, SnapshotId snapshot) {
+    Rights now = require(caller);
+    return now.view().requireReadable(now.key(), snapshot);
+  }
+
+  /**
+   * Returns since when the site has had no contact with a coordinator, or empty if it has contact.
+   * An agent that has just joined counts as having contact, because the next announcement may take
+   * ten seconds.
+   */
+  public Optional<OfflineStatus> alone() {
+    boolean hasContact =
+        time.silence()
+            .or(() -> joinedAt.map(at -> Duration.between(at, steady.instant())))
+            .filter(silence -> silence.compareTo(aloneAfter()) <= 0)
+            .isPresent();
+    return hasContact ? Optional.empty() : Optional.of(new OfflineStatus(lastHeard()));
+  }
+
+  /** Returns how long the site has been without a coordinator, or 0 if it has contact. */
+  public long secondsAlone() {
+    return alone().map(site -> Duration.between(site.since(), time.now()).toSeconds()).orElse(0L);
+  }
+
+  private Instant lastHeard() {
+    return time.estimate().heardAt().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /**
+   * The refusal for an unknown access key. It is also used for a wrong signature, so that a caller
+   * cannot learn which access keys exist.
+   */
+  private static RefusedException unknownKey() {
+    return new RefusedException(RefusalReason.UNKNOWN_ACCESS_KEY, "");
+  }
+
+  private SiteView usableView() {
+    Optional<NewerReleaseException> why = newer;
+    if (why.isPresent()) {
+      throw RefusedException.unavailable(
+          "",
+          "for its images and access keys, region %s %s".formatted(region, why.get().getMessage()));
+    }
+    return view.orElseThrow(this::noView);
+  }
+
+  /**
+   * Refuses all hosts while {@code why} is present. A view that needs a newer release may withdraw
+   * any right, so the previous view must not be used.
+   */
+  void refuseAll(Optional<NewerReleaseException> why) {
+    newer = why;
+  }
+
+  private RefusedException noView() {
+    return RefusedException.unavailable(
+        "",
+        "region %s has not received its images and access keys from the head office yet"
+            .formatted(region));
+  }
+
+  Optional<SiteView> view() {
+    return view;
+  }
+
+  CoordinatorTime time() {
+    return time;
+  }
+
+  void serve(SiteView newest) {
+    view = Optional.of(newest);
+  }
+
+  void signWith(TextSigner lasting) {
+    signer = Optional.of(lasting);
+  }
+
+  void joined() {
+    joinedAt = Optional.of(steady.instant());
+  }
+
+  boolean hasJoined() {
+    return joinedAt.isPresent();
+  }
+
+  void caughtUp() {
+    isCaughtUp = true;
+  }
+
+  /**
+   * Removes and returns the ids of recently used access keys, as many as fit into one report to the
+   * coordinators.
+   */
+  List<String> takeUsedKeys() {
+    List<String> taken = usedKeys.stream().limit(AgentMessage.ViewApplied.MAX_ACCESS_KEYS).toList();
+    taken.forEach(usedKeys::remove);
+    return taken;
+  }
+}

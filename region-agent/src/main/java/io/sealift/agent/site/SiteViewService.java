@@ -1,0 +1,272 @@
+package io.sealift.agent.site;
+
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
+import io.sealift.model.KeyRingId;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.StoreId;
+import io.sealift.net.dial.AgentDialers;
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.protocol.message.AgentMessage.ViewApplied;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.SignedJournalPosition;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the site's view, so that the agent can serve its hosts without a coordinator. A new view
+ * takes effect in memory first, so a full or hanging disk cannot delay the revocation of a right.
+ * The agent reports to the coordinators whether the view is saved, because a restart goes back to
+ * the saved one. Safe for use by many threads.
+ */
+public final class SiteViewService implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(SiteViewService.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration PERIOD = Duration.ofMinutes(1);
+
+  /**
+   * The agent to which a saved view belongs: its name, store and addresses.
+   *
+   * @param directory contains only the files of the saved view
+   */
+  public record StateOwner(
+      QualifiedAgentId name, StoreId store, Path directory, Supplier<AgentDialers> ports) {}
+
+  private final StateOwner owner;
+  private final HostAuthorizer access;
+  private final Kms kms;
+  private final KeyDirectiveTracker known;
+  private final Consumer<ViewApplied> reporter;
+  private final EncryptionContext context;
+  private final BackgroundScheduler timer = new BackgroundScheduler("site-view");
+  private final ViewListener listener;
+  private final AtomicBoolean isDue = new AtomicBoolean(true);
+
+  private Optional<SavedViewFiles> files = Optional.empty();
+  private Optional<SiteView> saved = Optional.empty();
+  private String logged = "";
+  private boolean closed;
+  private volatile boolean hasFailed;
+
+  public SiteViewService(
+      StateOwner owner,
+      HostAuthorizer access,
+      Kms kms,
+      KeyDirectiveTracker known,
+      Consumer<ViewApplied> reporter) {
+    this.owner = owner;
+    this.access = access;
+    this.kms = kms;
+    this.known = known;
+    this.reporter = reporter;
+    this.context = EncryptionContext.ofState(owner.name().region(), owner.store());
+    this.listener = new ViewListener(access, this::saveSoon);
+  }
+
+  /**
+   * Loads the view that was saved before the restart, without Kafka. Waits for an outage of Vault
+   * or the bucket to end.
+   *
+   * @return whether the agent now serves hosts
+   */
+  public boolean resume() throws InterruptedException {
+    for (RetryLoop retries = new RetryLoop(Backoff.KEY_SERVICE); ; retries.pause()) {
+      try {
+        open();
+        break;
+      } catch (KmsException e) {
+        warnOnce("waiting for the region's keys", e);
+      }
+    }
+    timer.repeat(PERIOD, PERIOD, this::saveSoon);
+    timer.repeat(RETRY, RETRY, this::saveIfDue);
+    return access.view().isPresent();
+  }
+
+  /**
+   * Loads the saved view and time, and ignores damaged files. Throws only in an outage of the key
+   * service.
+   */
+  private synchronized void open() throws KmsException {
+    try {
+      Optional<SavedViewFiles.StateKey> key = SavedViewFiles.readKey(owner.directory());
+      if (key.isPresent()) {
+        known.assume(Optional.of(key.get().ringId()));
+        SavedViewFiles opened =
+            use(SavedViewFiles.open(owner.directory(), key.get(), kms, context));
+        // Restore the saved coordinator time before the view, or expired access keys could be
+        // accepted again.
+        access.time().resume(opened.readTime());
+        saved = opened.readView();
+        saved.ifPresent(listener::restore);
+      }
+    } catch (KmsException e) {
+      if (e.isOutage()) {
+        throw e;
+      }
+      known.assume(Optional.empty());
+      warnOnce("the saved view is ignored", e);
+    } catch (IOException | MessageFormatException e) {
+      warnOnce("the saved view is ignored", e);
+    }
+  }
+
+  private SavedViewFiles use(SavedViewFiles opened) {
+    files.ifPresent(SavedViewFiles::close);
+    files = Optional.of(opened);
+    saved = Optional.empty();
+    known.assume(Optional.of(opened.ringId()));
+    access.signWith(opened.signer());
+    return opened;
+  }
+
+  /**
+   * Starts reporting the applied view to the coordinators. Call it once they have accepted the
+   * agent's store and key ring.
+   */
+  public void joined() {
+    access.joined();
+    isDue.set(true);
+    saveIfDue();
+  }
+
+  /**
+   * Whether the offline limit refuses all hosts until a coordinator is reached. While this is true,
+   * the agent must not report that it is ready: VMs would fail to start.
+   */
+  public boolean awaitsCoordinator() {
+    return access.awaitsCoordinator();
+  }
+
+  /**
+   * Returns the signed position in the journal from which the currently served view was made. Never
+   * waits.
+   */
+  public Optional<SignedJournalPosition> servedPosition() {
+    return access.view().map(view -> view.head().state());
+  }
+
+  /** Handles the records of the region's view topic, and passes on each message. */
+  public RecordHandler listener(Consumer<ViewMessage> observer) {
+    listener.observer = observer;
+    return listener;
+  }
+
+  /** Saves and reports the view soon. Hosts learn a new address of the agent from that report. */
+  public void saveSoon() {
+    if (!isDue.getAndSet(true)) {
+      try {
+        timer.once(this::saveIfDue);
+      } catch (RejectedExecutionException e) {
+        LOGGER.atDebug().log("the view is not saved, because the agent stops");
+      }
+    }
+  }
+
+  private void saveIfDue() {
+    boolean isReportDue = isDue.getAndSet(false);
+    if (isReportDue || hasFailed) {
+      // Send the report outside this object's lock, because sending may wait for Kafka.
+      save(isReportDue).ifPresent(reporter);
+    }
+  }
+
+  /**
+   * Saves the view and the time, and returns the report to send, if any. A retry that fails again
+   * is not reported.
+   */
+  private synchronized Optional<ViewApplied> save(boolean isReportDue) {
+    hasFailed = false;
+    try {
+      if (!closed && access.hasJoined()) {
+        createIfNeeded();
+      }
+      // If no saved view was loaded, save nothing until the agent has joined the cluster, because
+      // the coordinators' time is unknown until then.
+      if (closed || files.isEmpty() || (!access.hasJoined() && saved.isEmpty())) {
+        return Optional.empty();
+      }
+      files.get().save(access.time().estimate());
+      Optional<SiteView> view = access.view();
+      if (view.isPresent() && !view.equals(saved)) {
+        files.get().save(view.get());
+        saved = view;
+      }
+      logged = "";
+    } catch (IOException | KmsException e) {
+      warnOnce("cannot save the site's view, trying again", e);
+      hasFailed = true;
+    }
+    if (access.hasJoined() && (isReportDue || !hasFailed)) {
+      return files.map(this::report);
+    }
+    return Optional.empty();
+  }
+
+  private void createIfNeeded() throws KmsException, IOException {
+    if (files.isEmpty()) {
+      // Try again to open the saved view, because the key ring may have moved into the bucket since
+      // the agent started.
+      open();
+    }
+    Optional<KeyRingId> ring = known.ring().ringId();
+    if (ring.isPresent()
+        && !ring.equals(files.filter(SavedViewFiles::exists).map(SavedViewFiles::ringId))) {
+      use(SavedViewFiles.create(owner.directory(), ring.get(), kms, context));
+    }
+  }
+
+  private ViewApplied report(SavedViewFiles state) {
+    AgentDialers ports = owner.ports().get();
+    return new ViewApplied(
+        owner.name().agentId(),
+        owner.name().region(),
+        ports.first(),
+        state.signer().verifier().encoded().get(0),
+        saved.map(view -> view.head().id()),
+        access.takeUsedKeys(),
+        ports.others(),
+        access
+            .view()
+            .filter(view -> hasFailed && !saved.equals(Optional.of(view)))
+            .map(view -> view.head().id()));
+  }
+
+  private synchronized void warnOnce(String event, Exception problem) {
+    if (!event.equals(logged)) {
+      logged = event;
+      LOGGER
+          .atWarn()
+          .addKeyValue("directory", owner.directory())
+          .addKeyValue("reason", problem.getMessage())
+          .log(event);
+    }
+  }
+
+  /**
+   * Stops the service, and saves the estimate of the coordinators' time, so that it does not go
+   * back at the next start.
+   */
+  @Override
+  public synchronized void close() {
+    timer.close();
+    var unused = save(false);
+    closed = true;
+    files.ifPresent(SavedViewFiles::close);
+  }
+}

@@ -1,0 +1,46 @@
+package io.sealift.agent.snapshot;
+
+import io.sealift.agent.kms.KeyAuditContext;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.StoreException;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import java.util.Optional;
+
+/**
+ * Opens snapshots of this region as delta bases: the older versions that a transfer reuses. Safe
+ * for use by many threads.
+ */
+public record DeltaBaseProvider(CommittedSnapshots snapshots) {
+  /** Returns a view of the snapshots that audits the use of data keys with this context. */
+  public DeltaBaseProvider on(KeyAuditContext work) {
+    return new DeltaBaseProvider(snapshots.on(work));
+  }
+
+  /**
+   * Opens the older version of a disk with this geometry, if it has one.
+   *
+   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  public DeltaBase open(Optional<SnapshotId> base, SnapshotGeometry newer) throws FailureException {
+    return base.isEmpty()
+        ? DeltaBase.none()
+        : DeltaBase.open(() -> snapshots.disk(base.get()), newer);
+  }
+
+  /**
+   * Returns the secret for the keys of patches against this snapshot. Each kind of patch has a
+   * separate secret, because the secret of a fingerprint exchange is sent to the source and must
+   * not open shared patches.
+   *
+   * @throws StoreException with {@code SOURCE_GONE} or {@code SOURCE_CORRUPT} if the snapshot is
+   *     deleted or damaged
+   * @throws KmsException if its data key cannot be unwrapped
+   */
+  public byte[] secret(SnapshotId base, PatchKind kind) throws StoreException, KmsException {
+    return snapshots.hashes(base).secret(kind == PatchKind.SHARED ? "patch" : "survey");
+  }
+}

@@ -1,0 +1,86 @@
+package io.sealift.agent.store;
+
+import io.sealift.model.ClusterId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.DirectiveMessage.StoreAccepted;
+import io.sealift.protocol.message.StoreIdentity;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether the coordinators have accepted this agent's store for its region. Safe for use by
+ * many threads.
+ */
+public final class StoreAcceptanceTracker {
+  private final RegionId region;
+  private final StoreIdentity own;
+  private final Map<RegionId, StoreAccepted> accepted = new HashMap<>();
+
+  /** The state of this agent's store, as known from the directives topic. */
+  public enum Verdict {
+    /**
+     * No store is recorded for the region yet, so the agent must ask the coordinators to accept its
+     * store.
+     */
+    UNKNOWN,
+    /** The store belongs to the region. */
+    ACCEPTED,
+    /** The region has another store. */
+    ANOTHER_STORE,
+    /**
+     * The region has no store yet, and this one belongs to another cluster. A coordinator may still
+     * accept it.
+     */
+    ANOTHER_CLUSTER
+  }
+
+  public StoreAcceptanceTracker(RegionId region, StoreIdentity own) {
+    this.region = region;
+    this.own = own;
+  }
+
+  /** Must be called when a coordinator has accepted a store, for this region or another. */
+  public synchronized void apply(StoreAccepted order) {
+    accepted.put(order.region(), order);
+    notifyAll();
+  }
+
+  /** Forgets the store of a removed region. */
+  public synchronized void forget(RegionId removed) {
+    accepted.remove(removed);
+  }
+
+  public synchronized Verdict verdict() {
+    @Nullable StoreAccepted mine = accepted.get(region);
+    if (mine != null) {
+      return mine.storeId().equals(own.storeId()) ? Verdict.ACCEPTED : Verdict.ANOTHER_STORE;
+    }
+    boolean foreign =
+        own.clusterId().isPresent()
+            && accepted.values().stream()
+                .anyMatch(other -> !own.clusterId().equals(Optional.of(other.clusterId())));
+    return foreign ? Verdict.ANOTHER_CLUSTER : Verdict.UNKNOWN;
+  }
+
+  /** Waits until the region has a store, at most for {@code timeout}. */
+  public synchronized Verdict await(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    long left = timeout.toNanos();
+    while (!accepted.containsKey(region) && left > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+      left = deadline - System.nanoTime();
+    }
+    return verdict();
+  }
+
+  /** Returns the id of this agent's store, with the id of the cluster that has accepted it. */
+  public synchronized StoreIdentity identity() {
+    Optional<ClusterId> cluster =
+        Optional.ofNullable(accepted.get(region)).map(StoreAccepted::clusterId);
+    return new StoreIdentity(own.storeId(), cluster.or(own::clusterId));
+  }
+}

@@ -1,0 +1,137 @@
+package io.sealift.agent.store.file;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.model.AgentId;
+import io.sealift.model.FailureCode;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Tries the operations that a store needs from its file system. Otherwise a copy would notice a
+ * missing one only at its end.
+ */
+public final class FileSystemCapabilityCheck {
+  private final Path root;
+
+  @FunctionalInterface
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private FileSystemCapabilityCheck(Path root) {
+    this.root = root;
+  }
+
+  /**
+   * Creates the directory if necessary, and leaves no file in it. A full disk is not checked,
+   * because the agent must start to delete images.
+   *
+   * @throws StoreException with the name of the first operation that fails
+   */
+  public static void require(Path root, AgentId agentId) throws StoreException {
+    try {
+      new FileSystemCapabilityCheck(root).run(".check-" + agentId);
+    } catch (StoreException e) {
+      if (e.code().isOutage()) {
+        // Fail instead of waiting: a read-only directory may be just an empty mount point.
+        throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
+      }
+      if (e.code() != FailureCode.NO_SPACE) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Tests the store with a write, because a cache could answer a read for a dead disk or server.
+   */
+  static void write(Path root) throws IOException {
+    Path file = Files.createTempFile(root, "probe-", ".tmp");
+    try {
+      Directories.sync(root);
+    } finally {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  /** Fails with {@code STALLED} if a write fails. A full disk does not count as a failure. */
+  static void requireWrites(Path root) throws StoreException {
+    try {
+      write(root);
+    } catch (IOException e) {
+      if (StoreException.of("write", e).code() != FailureCode.NO_SPACE) {
+        throw new StoreException(
+            FailureCode.STALLED, "the disk of the region's store does not work", e);
+      }
+    }
+  }
+
+  private void run(String name) throws StoreException {
+    Path file = root.resolve(name);
+    Path link = root.resolve(name + ".link");
+    Path renamed = root.resolve(name + ".renamed");
+    try {
+      Directories.create(root);
+      // An agent that was killed may have left these test files.
+      delete(file, link, renamed);
+      try (FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        needs("syncs of files", () -> channel.force(true));
+        needs("file locks", () -> lock(channel));
+        Files.createFile(renamed);
+        needs(
+            "atomic renames",
+            () ->
+                Files.move(
+                    renamed,
+                    file,
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING));
+        needs("hard links", () -> Files.createLink(link, file));
+        needs("syncs of directories", () -> Directories.syncStrictly(root));
+      } finally {
+        delete(file, link, renamed);
+      }
+    } catch (IOException e) {
+      throw StoreException.of("use %s as a store".formatted(root), e);
+    }
+  }
+
+  private static void lock(FileChannel channel) throws IOException {
+    try (FileLock lock = channel.tryLock()) {
+      if (lock == null) {
+        throw new IOException("a new file cannot be locked");
+      }
+    }
+  }
+
+  private static void delete(Path... files) throws IOException {
+    for (Path file : files) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private void needs(String feature, Step step) throws StoreException {
+    try {
+      step.run();
+    } catch (UnsupportedOperationException e) {
+      throw lacks(feature, new IOException("not supported", e));
+    } catch (IOException e) {
+      throw lacks(feature, e);
+    }
+  }
+
+  private StoreException lacks(String feature, IOException cause) {
+    return new StoreException(
+        StoreException.of("check the store", cause).code(),
+        "cannot use %s as a store: its file system lacks %s (%s); use ext4, XFS, ZFS or NFS 4"
+            .formatted(root, feature, StoreException.reason(cause)),
+        cause);
+  }
+}

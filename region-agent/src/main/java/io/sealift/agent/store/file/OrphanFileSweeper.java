@@ -1,0 +1,147 @@
+package io.sealift.agent.store.file;
+
+import io.sealift.agent.store.OrphanFilePolicy;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.SegmentFileName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The garbage collector of a directory store: deletes the segment files that no manifest
+ * references. It reads only snapshots that have changed. Confined to one thread at a time.
+ */
+final class OrphanFileSweeper implements Runnable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(OrphanFileSweeper.class);
+
+  /** Two changes of a directory may have the same time if they are closer than this. */
+  private static final Duration FILE_TIME_PRECISION = Duration.ofSeconds(10);
+
+  /**
+   * How many snapshots without stray files each sweep checks again, in case a stalled attempt has
+   * added a file. Checking all 100,000 of a large store would take seconds. With a sweep every 20
+   * s, each of them has its turn within three hours.
+   */
+  static final int CLEAN_PER_SWEEP = 200;
+
+  /**
+   * The store is listed again after this many sweeps (an hour), because some file systems do not
+   * update a directory's modification time.
+   */
+  private static final int SWEEPS_PER_LIST = 180;
+
+  private final FileStore store;
+  private final OrphanFilePolicy rules;
+
+  // The committed snapshots without stray files, with the time of their last change. They are not
+  // read again until they change. In the order of their last check.
+  private final Map<SnapshotId, Instant> clean = new LinkedHashMap<>();
+
+  /**
+   * The snapshots that every sweep must examine, because they are uncommitted or may contain
+   * unreferenced files.
+   */
+  private List<SnapshotId> unsettled = List.of();
+
+  private Optional<Instant> listedChange = Optional.empty();
+  private long sweeps;
+
+  OrphanFileSweeper(FileStore store, OrphanFilePolicy rules) {
+    this.store = store;
+    this.rules = rules;
+  }
+
+  /** Runs one sweep. Errors are logged, and the next sweep tries again. */
+  @Override
+  public void run() {
+    List<SnapshotId> uncommitted = new ArrayList<>();
+    try {
+      List<SnapshotId> due = toSweep();
+      for (SnapshotId snapshot : due) {
+        if (!isCommitted(snapshot)) {
+          uncommitted.add(snapshot);
+        }
+      }
+      unsettled = withoutClean(due);
+    } catch (StoreException e) {
+      LOGGER.atWarn().setCause(e).log("sweep of the store ended early");
+      return;
+    }
+    rules.inventory().accept(uncommitted);
+  }
+
+  /**
+   * Returns the snapshots to examine in this sweep: all that may contain unreferenced files, and a
+   * batch of the others that were checked least recently.
+   */
+  private List<SnapshotId> toSweep() throws StoreException {
+    Optional<Instant> changed = store.changedAt();
+    sweeps++;
+    if (changed.isEmpty() || !changed.equals(listedChange) || sweeps % SWEEPS_PER_LIST == 0) {
+      List<SnapshotId> all = store.snapshots();
+      clean.keySet().retainAll(Set.copyOf(all));
+      unsettled = withoutClean(all);
+      // Remember the directory's modification time only if it is not recent. Timestamps are coarse,
+      // so a snapshot added right now might not change it.
+      listedChange = changed.filter(rules.clock().instant().minus(FILE_TIME_PRECISION)::isAfter);
+    }
+    return Stream.concat(unsettled.stream(), clean.keySet().stream().limit(CLEAN_PER_SWEEP))
+        .toList();
+  }
+
+  private List<SnapshotId> withoutClean(List<SnapshotId> snapshots) {
+    return snapshots.stream().filter(snapshot -> !clean.containsKey(snapshot)).toList();
+  }
+
+  // A damaged manifest must not prevent the sweep of other snapshots.
+  private boolean isCommitted(SnapshotId snapshot) {
+    try {
+      return sweepCommitted(snapshot);
+    } catch (StoreException e) {
+      LOGGER.atWarn().addKeyValue("snapshotId", snapshot).setCause(e).log("snapshot not swept");
+      return true;
+    }
+  }
+
+  private boolean sweepCommitted(SnapshotId snapshot) throws StoreException {
+    Instant old = rules.clock().instant().minus(rules.strayAge());
+    @Nullable Instant known = clean.remove(snapshot);
+    // Read the time before the files are listed, so that no later change is missed.
+    Optional<Instant> changed = store.changedAt(snapshot);
+    if (changed.isPresent() && changed.get().equals(known)) {
+      clean.put(snapshot, changed.get());
+      return true;
+    }
+    // List the files before reading the manifest. A manifest never changes, so an old file that it
+    // does not name is never needed.
+    List<Path> files = store.writtenBefore(snapshot, Instant.MAX);
+    var manifest = store.manifest(snapshot);
+    if (manifest.isEmpty()) {
+      return false;
+    }
+    Set<SegmentFileName> named = rules.namedFiles().listedIn(manifest.get());
+    Predicate<Path> isStray = file -> StoreLayout.isStray(file.getFileName().toString(), named);
+    if (files.stream().noneMatch(isStray)) {
+      // Mark the snapshot as clean only if its last change is old. Timestamps are coarse, so a file
+      // added right now might go unnoticed.
+      changed.filter(old::isAfter).ifPresent(time -> clean.put(snapshot, time));
+      return true;
+    }
+    List<Path> strays = store.writtenBefore(snapshot, old).stream().filter(isStray).toList();
+    rules.deleteStrays(snapshot, strays, file -> store.deleteFile(snapshot, file));
+    return true;
+  }
+}

@@ -1,0 +1,134 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.OrphanFilePolicy;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.SegmentFileName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The garbage collector of a bucket store: deletes the segment objects that no manifest references.
+ * It lists the bucket at most once an hour. Confined to one thread at a time.
+ */
+final class OrphanObjectSweeper implements Runnable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(OrphanObjectSweeper.class);
+  private static final Duration PERIOD = Duration.ofHours(1);
+
+  private final BucketStore store;
+  private final BucketClient bucket;
+  private final BucketHealth health;
+  private final OrphanFilePolicy rules;
+
+  /**
+   * The object count of each snapshot that had no unreferenced objects at the last sweep. A
+   * snapshot is skipped while its count stays the same.
+   */
+  private Map<SnapshotId, Integer> clean = Map.of();
+
+  private Instant sweptAt = Instant.EPOCH;
+
+  OrphanObjectSweeper(
+      BucketStore store, BucketClient bucket, BucketHealth health, OrphanFilePolicy rules) {
+    this.store = store;
+    this.bucket = bucket;
+    this.health = health;
+    this.rules = rules;
+  }
+
+  @Override
+  public void run() {
+    Instant now = rules.clock().instant();
+    if (Duration.between(sweptAt, now).abs().compareTo(PERIOD) < 0 || !health.isReadable()) {
+      return;
+    }
+    sweptAt = now;
+    Pass pass = new Pass(now.minus(rules.strayAge()));
+    try {
+      store.requireMounted();
+      bucket.list("", pass::visit);
+      pass.endSnapshot();
+      clean = pass.stillClean;
+      rules.inventory().accept(pass.uncommitted);
+    } catch (StoreException e) {
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("sweep of the store ended early");
+    }
+  }
+
+  /** One pass over the bucket's listing. Holds the objects of only one snapshot at a time. */
+  private final class Pass {
+    final Map<SnapshotId, Integer> stillClean = new HashMap<>();
+    final List<SnapshotId> uncommitted = new ArrayList<>();
+    private final List<BucketClient.Entry> objects = new ArrayList<>();
+    private final Instant old;
+    private Optional<SnapshotId> current = Optional.empty();
+
+    Pass(Instant old) {
+      this.old = old;
+    }
+
+    void visit(BucketClient.Entry entry) throws StoreException {
+      Optional<SnapshotId> snapshot = ObjectNames.snapshotOf(entry.name());
+      if (snapshot.isPresent()) {
+        if (!snapshot.equals(current)) {
+          endSnapshot();
+          current = snapshot;
+        }
+        objects.add(entry);
+      } else if (ConditionalWriteProbe.isTestObject(entry.name())
+          && entry.writtenAt().isBefore(old)) {
+        bucket.delete(entry.name());
+      }
+    }
+
+    void endSnapshot() throws StoreException {
+      if (current.isPresent()) {
+        SnapshotId snapshot = current.get();
+        try {
+          if (clean.getOrDefault(snapshot, 0) == objects.size() || sweep(snapshot)) {
+            stillClean.put(snapshot, objects.size());
+          }
+        } catch (StoreException e) {
+          // A damaged manifest must not prevent the sweep of other snapshots.
+          store.requireWorking(e);
+          LOGGER.atWarn().addKeyValue("snapshotId", snapshot).setCause(e).log("snapshot not swept");
+        }
+      }
+      objects.clear();
+    }
+
+    /**
+     * Deletes the snapshot's old unreferenced objects. Returns true if the snapshot is committed
+     * and had no unreferenced objects.
+     */
+    private boolean sweep(SnapshotId snapshot) throws StoreException {
+      Optional<byte[]> manifest = store.manifest(snapshot);
+      if (manifest.isEmpty()) {
+        uncommitted.add(snapshot);
+        return false;
+      }
+      Set<SegmentFileName> named = rules.namedFiles().listedIn(manifest.get());
+      List<BucketClient.Entry> strays =
+          objects.stream()
+              .filter(object -> StoreLayout.isStray(ObjectNames.fileOf(object.name()), named))
+              .toList();
+      rules.deleteStrays(
+          snapshot,
+          strays.stream()
+              .filter(stray -> stray.writtenAt().isBefore(old))
+              .map(BucketClient.Entry::name)
+              .toList(),
+          bucket::delete);
+      return strays.isEmpty();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.grant.SourceDataKeyProvider;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.GeneratedDataKey;
+import io.sealift.agent.kms.KeyWrapper;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.model.DataKeyId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.IdSource;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.ReportMessage.TargetPrepared;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.TaskMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks and prepares a target before any data moves: free space, keys on both sides, wrapped data
+ * keys and directories. Mistakes in the user's request are refused here.
+ */
+public record PrepareTargetHandler(
+    RegionId region,
+    SegmentStore store,
+    KeyWrapper keys,
+    SourceDataKeyProvider grants,
+    IdSource ids)
+    implements TaskHandler<TaskMessage.PrepareTarget> {
+  private static final long MEBIBYTE = 1 << 20;
+
+  @Override
+  public TargetPrepared run(AttemptContext context, TaskMessage.PrepareTarget task)
+      throws FailureException {
+    boolean copies = task.snapshots().stream().anyMatch(plan -> plan.source().isPresent());
+    if (copies && task.grantTickets().size() != task.snapshots().size()) {
+      throw new FailureException(
+          FailureCode.UNSUPPORTED, "the task does not have a grant ticket for each snapshot");
+    }
+    requireSpace(task.spaceBytes());
+    List<PreparedSnapshot> prepared = new ArrayList<>();
+    for (int i = 0; i < task.snapshots().size(); i++) {
+      context.check();
+      SnapshotPlan plan = task.snapshots().get(i);
+      store.requireUnfinished(plan.snapshotId());
+      if (plan.source().isPresent()) {
+        // Request the source's key now, so that a refusal fails the preflight and not a segment.
+        String ticket = context.requireUsableTicket(task.grantTickets().get(i));
+        grants.grant(plan.source().get(), ticket, context.trace(), context).close();
+      }
+      prepared.add(withNewDataKey(task, plan));
+    }
+    for (PreparedSnapshot snapshot : prepared) {
+      context.check();
+      store.prepare(snapshot.snapshotId());
+    }
+    return new TargetPrepared(context.head(), context.attempt(), context.agentId(), prepared);
+  }
+
+  private void requireSpace(long wantedBytes) throws FailureException {
+    if (store.space().freeBytes() < wantedBytes) {
+      store.cache().evictFor(wantedBytes);
+    }
+    long freeBytes = store.space().freeBytes();
+    if (freeBytes < wantedBytes) {
+      throw new FailureException(
+          FailureCode.NO_SPACE,
+          "region %s has %d MiB free, the copy needs up to %d MiB"
+              .formatted(region, freeBytes / MEBIBYTE, (wantedBytes + MEBIBYTE - 1) / MEBIBYTE));
+    }
+  }
+
+  private PreparedSnapshot withNewDataKey(TaskMessage.PrepareTarget task, SnapshotPlan plan)
+      throws KmsException {
+    DataKeyId sealId = new DataKeyId(DataKeyId.PREFIX + ids.next());
+    EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
+    try (GeneratedDataKey pair = keys.generateDataKey(task.key(), task.account(), keyContext)) {
+      // Without this check, a key that wraps but does not unwrap would be noticed only when the
+      // user needs the image.
+      keys.unwrap(pair.wrapped(), keyContext).close();
+      return new PreparedSnapshot(plan.snapshotId(), sealId, pair.wrapped());
+    }
+  }
+}

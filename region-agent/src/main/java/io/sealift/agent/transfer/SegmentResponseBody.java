@@ -1,0 +1,94 @@
+package io.sealift.agent.transfer;
+
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.net.http.ByteRange;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The bytes of the requested parts of a segment's file, one part after the other. If all bytes were
+ * read, closing makes the connection available for reuse. Otherwise closing ends the connection.
+ * Confined to one thread.
+ */
+public final class SegmentResponseBody implements AutoCloseable {
+  private final BlockClient client;
+  private final BlockConnection connection;
+  private final BlockPortRequest call;
+  private final List<ByteRange> ranges;
+  private final long fileLength;
+  private final StopSignal stop;
+  private int range;
+  private long position;
+  private boolean closed;
+
+  SegmentResponseBody(
+      BlockClient client,
+      BlockConnection connection,
+      BlockPortRequest call,
+      List<ByteRange> ranges,
+      long fileLength,
+      StopSignal stop) {
+    this.connection = connection;
+    this.call = call;
+    this.ranges = ranges;
+    this.fileLength = fileLength;
+    this.stop = stop;
+    this.client = client;
+    this.position = ranges.get(0).first();
+  }
+
+  /** Length of the whole file in bytes. */
+  public long fileLength() {
+    return fileLength;
+  }
+
+  /** The round trip of the connection, measured when it was opened. */
+  public long roundTripNanos() {
+    return connection.roundTripNanos();
+  }
+
+  /** Whether the next bytes are those at this position of the file. */
+  public boolean isAt(long offset) {
+    if (position < ranges.get(range).end()) {
+      return position == offset;
+    }
+    return range + 1 < ranges.size() && ranges.get(range + 1).first() == offset;
+  }
+
+  /**
+   * Fills the buffer with bytes of one part.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the part has too few bytes left, or
+   *     if no byte arrives in time.
+   */
+  public void readFully(ByteBuffer target) throws FailureException {
+    if (position == ranges.get(range).end() && range + 1 < ranges.size()) {
+      range++;
+      position = ranges.get(range).first();
+      call.readPart(connection, ranges.get(range), stop);
+    }
+    if (target.remaining() > ranges.get(range).end() - position) {
+      throw connection.failure("the answer is shorter than the segment");
+    }
+    int count = target.remaining();
+    connection.readFully(target, stop);
+    position += count;
+    client.count(count);
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    boolean complete = range == ranges.size() - 1 && position == ranges.get(range).end();
+    if (complete && !connection.hasUnreadBytes()) {
+      client.giveBack(connection);
+    } else {
+      connection.close();
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package io.sealift.agent.transfer;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.RegionId;
+import io.sealift.model.StopSignal;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.runtime.schedule.Backoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls any live agent of a region. If an agent fails, tries the next one. Safe for use by many
+ * threads.
+ *
+ * @param clock the clock of the registry, which must not jump
+ */
+public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SourceAgentSelector.class);
+  private static final int MAX_ROUNDS = 4;
+
+  /**
+   * How long a call is retried across a region's agents. The time is short, so that the slot is
+   * free for tasks that can succeed.
+   */
+  public static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration LIVE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+  private static final Duration SILENT_BUT_ASKED = Duration.ofMinutes(10);
+
+  /** A call to one agent. */
+  @FunctionalInterface
+  public interface Call<T> {
+    /**
+     * Calls the agent.
+     *
+     * @throws FailureException with {@code SOURCE_UNREACHABLE} or {@code TICKET_REFUSED} if another
+     *     agent or a later attempt may succeed.
+     */
+    T with(AgentRegistered agent) throws FailureException;
+  }
+
+  /**
+   * Returns the first result that an agent of the region gives.
+   *
+   * @throws FailureException the call's failure: at once unless {@link #retryMayHelp}, and
+   *     otherwise after several rounds over all agents; {@code SOURCE_UNREACHABLE} if the region
+   *     has no live agent
+   */
+  public <T> T callAny(RegionId region, StopSignal stop, Call<T> call) throws FailureException {
+    return callAny(region, ThreadLocalRandom.current().nextLong(), stop, call);
+  }
+
+  /**
+   * Calls the region's agents in turn until one succeeds, and returns its result. Calls with the
+   * same {@code order}, a random number, ask the same agent first.
+   *
+   * @throws FailureException the call's last failure, or {@code SOURCE_UNREACHABLE} if the region
+   *     has no live agent
+   */
+  public <T> T callAny(RegionId region, long order, StopSignal stop, Call<T> call)
+      throws FailureException {
+    FailureException last =
+        new FailureException(
+            FailureCode.SOURCE_UNREACHABLE,
+            "cannot reach region %s: it has no live agent".formatted(region));
+    long begin = System.nanoTime();
+    for (int round = 0;
+        round < MAX_ROUNDS && System.nanoTime() - begin < TIMEOUT.toNanos();
+        round++) {
+      pause(round == 0 ? 0 : Backoff.CONNECTION.after(round).toMillis(), stop);
+      for (AgentRegistered agent : candidates(region, order)) {
+        stop.check();
+        try {
+          return call.with(agent);
+        } catch (FailureException e) {
+          if (!retryMayHelp(e.code())) {
+            throw e;
+          }
+          LOGGER
+              .atInfo()
+              .addKeyValue("agentId", agent.agentId())
+              .addKeyValue("reason", e.getMessage())
+              .log("source agent failed, trying the next one");
+          failed(agent.name(), e);
+          last = e;
+        }
+      }
+    }
+    throw last;
+  }
+
+  /** Records a failed call. Until the agent is heard again, the others are asked first. */
+  public void failed(QualifiedAgentId agent, FailureException problem) {
+    if (problem.code() == FailureCode.SOURCE_UNREACHABLE) {
+      agents.silentSince(agent, clock.instant().minus(LIVE));
+    }
+  }
+
+  /** The agents of a region that were heard lately. */
+  public List<AgentRegistered> live(RegionId region) {
+    return agents.heardWithin(LIVE, region, clock.instant());
+  }
+
+  /**
+   * Whether this agent does the region's singleton work: no live agent with a readable store has a
+   * smaller id.
+   */
+  public boolean hasLowestId(QualifiedAgentId agent) {
+    return live(agent.region()).stream()
+        .filter(other -> other.storeTotalBytes() > 0)
+        .noneMatch(other -> other.agentId().compareTo(agent.agentId()) < 0);
+  }
+
+  /**
+   * Lists the agents of a region in the order in which to ask them. First the agents that were
+   * heard lately, in random order so that pulls are spread. Then those that fell silent or did not
+   * answer within the last minutes, because an agent that lost Kafka may still serve its blocks.
+   */
+  public List<AgentRegistered> candidates(RegionId region) {
+    return candidates(region, ThreadLocalRandom.current().nextLong());
+  }
+
+  private List<AgentRegistered> candidates(RegionId region, long order) {
+    Instant now = clock.instant();
+    Instant live = now.minus(LIVE);
+    List<AgentRegistered> candidates = heard(region, live, Instant.MAX, order);
+    candidates.addAll(heard(region, now.minus(SILENT_BUT_ASKED), live, order));
+    return candidates;
+  }
+
+  private List<AgentRegistered> heard(RegionId region, Instant after, Instant until, long order) {
+    List<AgentRegistered> heard = new ArrayList<>();
+    for (AgentRegistry.LastRegistration entry : agents.of(region)) {
+      if (entry.at().isAfter(after) && !entry.at().isAfter(until)) {
+        heard.add(entry.agent());
+      }
+    }
+    heard.sort(Comparator.comparing(AgentRegistered::agentId));
+    Collections.shuffle(heard, new Random(order));
+    return heard;
+  }
+
+  /** Whether another agent or another attempt may succeed after this failure. */
+  public static boolean retryMayHelp(FailureCode code) {
+    // TICKET_REFUSED can be temporary: an agent refuses a ticket if it has not yet received the
+    // signer's key or the registration of
+    // the pulling agent.
+    return code == FailureCode.SOURCE_UNREACHABLE
+        || code == FailureCode.STORE_UNAVAILABLE
+        || code == FailureCode.NEEDS_UPGRADE
+        || code == FailureCode.TICKET_REFUSED;
+  }
+
+  private static void pause(long millis, StopSignal stop) throws FailureException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    while (end - System.nanoTime() > 0) {
+      stop.check();
+      LockSupport.parkNanos(
+          Math.min(
+              end - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(StopSignal.CHECK_MILLIS)));
+    }
+  }
+}

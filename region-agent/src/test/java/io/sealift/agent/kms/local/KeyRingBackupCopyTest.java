@@ -1,0 +1,164 @@
+package io.sealift.agent.kms.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyRingId;
+import io.sealift.model.RegionId;
+import io.sealift.model.TaskId;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.runtime.file.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A restore of a key ring onto what the directory holds. */
+@Tag("gate")
+class KeyRingBackupCopyTest {
+  private static final RegionId REGION = new RegionId("north");
+  private static final KeyId KEY = new KeyId("key-a");
+  private static final KeyId LATER = new KeyId("key-b");
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+
+  @TempDir private Path home;
+  private final SecureRandom random = new SecureRandom();
+  private PersistentKeyRing directory;
+
+  @BeforeEach
+  void aRingWithOneKey() throws KmsException {
+    directory = new PersistentKeyRing(place(), random);
+    directory.create(new KeyRing(new KeyRingId("kr-1"), REGION, List.of(entry(KEY)), List.of()));
+  }
+
+  private byte[] material() {
+    byte[] bytes = new byte[32];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private KeyRing.Entry entry(KeyId id) {
+    return new KeyRing.Entry(
+        LocalKey.ofCustomer(id, new AccountId("acme"), "", NOW), List.of(material()));
+  }
+
+  private void rotate() throws KmsException {
+    directory.change(
+        ring ->
+            ring.with(ring.require(KEY).changed(ring.require(KEY).key().rotated(NOW), material())));
+  }
+
+  private void putBack(KeyRingBackupCopy copy) throws IOException {
+    for (Map.Entry<String, byte[]> file : copy.files().entrySet()) {
+      AtomicFile.writePrivate(home.resolve(file.getKey()), file.getValue());
+    }
+    directory = new PersistentKeyRing(place(), random);
+  }
+
+  private byte[] file() throws IOException {
+    return Files.readAllBytes(home.resolve("keys.sealed"));
+  }
+
+  @Test
+  void aNewerRingIsNotTouchedAndADestroyedKeyStaysDestroyed() throws Exception {
+    KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
+    directory.change(ring -> ring.with(entry(LATER)).destroying(KEY));
+    byte[] newer = file();
+
+    assertThat(backup.restoreTo(place(), NOW))
+        .isEqualTo(new KeyRingBackupCopy.RestoreResult(List.of(), List.of()));
+    assertThat(file()).isEqualTo(newer);
+  }
+
+  @Test
+  void anOlderRingGetsTheMissingKeysAndVersionsAndKeepsItsOwnChanges() throws Exception {
+    KeyRingBackupCopy older = KeyRingBackupCopy.read(place());
+    rotate();
+    KeyRing newest = directory.change(ring -> ring.with(entry(LATER)));
+    KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
+    putBack(older);
+    directory.change(
+        ring ->
+            ring.with(
+                new KeyRing.Entry(
+                    ring.require(KEY).key().disabled().changedBy(new TaskId("t-1")),
+                    ring.require(KEY).material())));
+
+    assertThat(backup.restoreTo(place(), NOW).changes())
+        .containsExactly("brought back version 2 of key key-a, key key-b");
+
+    KeyRing restored = new PersistentKeyRing(place(), random).read();
+    assertThat(restored.keys())
+        .extracting(KeyRing.Entry::material)
+        .usingRecursiveComparison()
+        .isEqualTo(newest.keys().stream().map(KeyRing.Entry::material).toList());
+    assertThat(restored.require(KEY).key().state()).isEqualTo(KeyState.DISABLED);
+    assertThat(backup.restoreTo(place(), NOW).changes()).isEmpty();
+  }
+
+  @Test
+  void aVersionThatDiffersIsKeptAndNamed() throws Exception {
+    KeyRingBackupCopy older = KeyRingBackupCopy.read(place());
+    rotate();
+    KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
+    putBack(older);
+    rotate();
+    byte[] forked = file();
+
+    assertThat(backup.restoreTo(place(), NOW).problems())
+        .singleElement()
+        .asString()
+        .startsWith("version 2 of key key-a differs");
+    assertThat(file()).isEqualTo(forked);
+  }
+
+  @Test
+  void aLostPasswordComesBackForTheNewerRing() throws Exception {
+    KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
+    rotate();
+    Files.delete(home.resolve("password"));
+
+    assertThat(backup.restoreTo(place(), NOW).changes()).containsExactly("restored its password");
+    assertThat(KeyRingBackupCopy.read(place()).keys())
+        .extracting(KeyDescription::version)
+        .containsExactly(2);
+  }
+
+  @Test
+  void aRingThatDoesNotOpenIsKeptBesideTheRestoredOne() throws Exception {
+    KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
+    Files.writeString(home.resolve("keys.sealed"), "damaged");
+
+    assertThat(backup.restoreTo(place(), NOW).changes()).endsWith("restored");
+    assertThat(home.resolve("keys.sealed.unreadable-" + NOW.getEpochSecond()))
+        .hasContent("damaged");
+    assertThat(KeyRingBackupCopy.read(place()).keys()).isEqualTo(backup.keys());
+  }
+
+  @Test
+  void aNewVersionOrKeyIsUnsavedUntilTheNextBackup() throws Exception {
+    String saved = KeyRingBackupCopy.read(place()).state();
+    assertThat(KeyRingBackupCopy.read(place()).state()).isEqualTo(saved);
+
+    rotate();
+    String rotated = KeyRingBackupCopy.read(place()).state();
+    directory.change(newest -> newest.with(entry(LATER)));
+
+    assertThat(List.of(saved, rotated, KeyRingBackupCopy.read(place()).state()))
+        .doesNotHaveDuplicates();
+  }
+
+  private KeyRingLocation place() {
+    return KeyRingLocation.in(home);
+  }
+}

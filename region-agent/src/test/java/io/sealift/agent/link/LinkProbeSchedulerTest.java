@@ -1,0 +1,148 @@
+package io.sealift.agent.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.transfer.SourceAgentSelector;
+import io.sealift.model.AgentId;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.RegionId;
+import io.sealift.model.StoreId;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.KeyProtection;
+import io.sealift.protocol.message.LinkProbeResult;
+import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.UntrustedText;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LinkProbeSchedulerTest {
+  private static final RegionId NORTH = new RegionId("north");
+  private static final RegionId SOUTH = new RegionId("south");
+
+  private final AgentRegistry agents = new AgentRegistry();
+  private final List<AgentRegistered> probed = new ArrayList<>();
+  private Instant now = Instant.EPOCH;
+  private boolean isResting;
+  private Optional<Long> rate = Optional.of(1L);
+
+  private AgentRegistered heard(RegionId region, int number, int port) {
+    Endpoint endpoint = new Endpoint("127.0.0.1", port);
+    AgentRegistered agent =
+        new AgentRegistered(
+            new AgentId("agent-" + number),
+            region,
+            new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+            ProgramRelease.CURRENT,
+            endpoint,
+            endpoint,
+            Optional.empty(),
+            "of-" + number,
+            "",
+            "",
+            1,
+            1,
+            false,
+            1,
+            1,
+            "none",
+            0,
+            StoreStatus.directory("/store"),
+            KeyProtection.DEFAULT,
+            now,
+            Optional.empty(),
+            Optional.empty());
+    agents.recordRegistration(agent, now);
+    return agent;
+  }
+
+  /** Returns how many probes all agents of the south make in a minute. */
+  private int probesOf(int agentsPerRegion, Optional<String> problem) {
+    List<LinkProbeScheduler> all = new ArrayList<>();
+    for (int number = 0; number < agentsPerRegion; number++) {
+      heard(NORTH, number, 1);
+      heard(new RegionId("not-needed"), number, 1);
+      all.add(
+          new LinkProbeScheduler(
+              heard(SOUTH, number, 1).name(),
+              new SourceAgentSelector(agents, () -> now),
+              NORTH::equals,
+              region -> rate));
+    }
+    for (int second = 0; second < 60; second += 2) {
+      all.forEach(
+          probes ->
+              probes.check(
+                  agent -> {
+                    probed.add(agent);
+                    return new LinkProbeResult(
+                        agent.region(),
+                        agent.certificateSha256(),
+                        agent.blockEndpoint(),
+                        problem.map(UntrustedText::new),
+                        0,
+                        Optional.empty());
+                  },
+                  Runnable::run,
+                  isResting));
+      now = now.plusSeconds(2);
+    }
+    return probed.size();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 100})
+  void anOpenLinkCostsTheSameWithAnyNumberOfAgents(int count) {
+    assertThat(probesOf(count, Optional.empty())).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 100})
+  void aClosedLinkIsTriedAtThreeAgents(int count) {
+    assertThat(probesOf(count, Optional.of("no answer"))).isEqualTo(18);
+  }
+
+  @Test
+  void aRemovedRegionHasNoAgentsAndItsOldOnesNeverReturn() {
+    QualifiedAgentId old = heard(NORTH, 1, 1).name();
+    agents.removed(NORTH);
+    assertThat(probesOf(1, Optional.empty())).isZero();
+
+    agents.added(NORTH, now);
+
+    assertThat(agents.find(old)).isEmpty();
+    assertThat(agents.find(heard(NORTH, 2, 1).name())).isPresent();
+  }
+
+  @Test
+  void aLinkThatNoCopyUsesIsProbedOnce() {
+    rate = Optional.empty();
+
+    assertThat(probesOf(1, Optional.empty())).isEqualTo(1);
+  }
+
+  @Test
+  void aRestingAgentProbesOpenAndClosedLinksOnce() {
+    isResting = true;
+
+    assertThat(probesOf(1, Optional.empty())).isEqualTo(1);
+    probed.clear();
+    assertThat(probesOf(1, Optional.of("no answer"))).isEqualTo(1);
+  }
+
+  @Test
+  void aClosedPortIsNamed() {
+    LinkProbeResult probe = PortProbe.of(heard(NORTH, 1, 1), true);
+
+    assertThat(probe.address()).hasToString("127.0.0.1:1");
+    assertThat(probe.problem()).contains(new UntrustedText("connection refused"));
+  }
+}
