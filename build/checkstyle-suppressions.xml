@@ -11,8 +11,8 @@
   <!-- The names of tests are their documentation. -->
   <suppress id="missingJavadocType" files="[\\/]src[\\/]test[\\/]"/>
   <!-- The routes of these records say what they are. Their Javadoc becomes the text of openapi.json. -->
-  <suppress id="missingJavadocType" files="[\\/]io[\\/]sealift[\\/]api[\\/](\w+Api|Empty)\.java"/>
-  <suppress id="javadocSentence" files="[\\/]io[\\/]sealift[\\/]api[\\/]\w+Api\.java"/>
+  <suppress id="missingJavadocType" files="[\\/]protocol[\\/]api[\\/](\w+Api|Empty)\.java"/>
+  <suppress id="javadocSentence" files="[\\/]protocol[\\/]api[\\/]\w+Api\.java"/>
   <!-- The command line speaks to its user, and a test may tell what it measured. -->
   <suppress id="standardStreams" files="[\\/]io[\\/]sealift[\\/]cli[\\/]|[\\/]src[\\/]test[\\/]"/>
 </suppressions>

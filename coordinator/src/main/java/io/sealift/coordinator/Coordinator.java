@@ -180,8 +180,7 @@ public final class Coordinator implements AutoCloseable {
     KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine));
     opened(
         agents.diagnoses().persistIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
-    AgentRegistrationListener listener =
-        new AgentRegistrationListener(agents, clock, clock).observedBy(this::heard);
+    var listener = new AgentRegistrationListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
@@ -214,11 +213,9 @@ public final class Coordinator implements AutoCloseable {
     certificates.start(announcer::publish);
     views.start(policy.catalog(), sealer, agents, clock);
     opened(backups).start(views.forBackups(agents, clock));
+    Duration flushes = AccessKeyUseTracker.INTERVAL;
     opened(new BackgroundScheduler("last-uses"))
-        .repeat(
-            AccessKeyUseTracker.INTERVAL,
-            AccessKeyUseTracker.INTERVAL,
-            () -> lastUses.flush(view, sender));
+        .repeat(flushes, flushes, () -> lastUses.flush(view, sender));
     startApi(sender, archive, nonceLog, tickets, health, failure);
     LOGGER
         .atInfo()

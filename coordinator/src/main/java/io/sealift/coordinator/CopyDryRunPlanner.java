@@ -70,10 +70,9 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             .latestIn(region, clock.instant())
             .filter(agent -> agent.storeTotalBytes() > 0) // 0 means an unknown size.
             .map(AgentRegistered::storeFreeBytes);
+    DeltaBaseSelector selector = new DeltaBaseSelector(state);
     List<SnapshotId> bases =
-        target
-            .map(planned -> new DeltaBaseSelector(state).planned(account, plan, planned))
-            .orElse(List.of());
+        target.map(planned -> selector.planned(account, plan, planned)).orElse(List.of());
     CopyEstimator past =
         new CopyEstimator(
             state,
@@ -114,9 +113,7 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             .filter(key -> !key.equals(KeyReference.DEFAULT))
             .map(OpenEnum::of),
         target.map(planned -> KeyDisplayNames.nameOf(state, planned.keyReference())),
-        bases.stream()
-            .findFirst()
-            .flatMap(disk -> new DeltaBaseSelector(state).describe(account, disk)),
+        bases.stream().findFirst().flatMap(disk -> selector.describe(account, disk)),
         transferred,
         seconds,
         secondsToTransfer(past, limit, measured, plan.bytes())

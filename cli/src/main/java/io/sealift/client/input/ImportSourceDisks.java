@@ -116,6 +116,9 @@ public final class ImportSourceDisks implements AutoCloseable {
   private void add(Path file, Optional<StdinDisk> piped)
       throws IOException, InterruptedException, CommandFailure {
     String shown = piped.isPresent() ? StdinDisk.SHOWN : file.toString();
+    if (piped.isEmpty() && shown.equals(StdinDisk.SHOWN)) {
+      shown = "./" + shown; // The format rules must not mistake this file for the pipe.
+    }
     try {
       if (piped.isPresent()) {
         // Check for QEMU's lock here too: standard input may be redirected from a disk file that a

@@ -177,16 +177,19 @@ final class TestMessages {
             AGENT,
             SOUTH,
             Optional.of(NOON),
-            Optional.of(
-                new KeyRingDifferences(
-                    new KeyRingId("kr-1"),
-                    List.of(new KeyRingDifferences.MissingKey(KEY, List.of(2))),
-                    List.of(KEY),
-                    List.of(DESCRIBED))),
+            Optional.of(keyRingDifferences()),
             Optional.empty(),
             false,
             Optional.of("MCowBQYDK2VwAyEA"),
             true));
+  }
+
+  private static KeyRingDifferences keyRingDifferences() {
+    return new KeyRingDifferences(
+        new KeyRingId("kr-1"),
+        List.of(new KeyRingDifferences.MissingKey(KEY, List.of(2))),
+        List.of(KEY),
+        List.of(DESCRIBED));
   }
 
   static List<DirectiveMessage> control() {

@@ -19,6 +19,7 @@ public @interface RequiresPrograms {
   /** The programs' names on the {@code PATH}. */
   String[] value();
 
+  /** Looks for the programs before JUnit creates the test instance. */
   final class Check implements TestInstancePreConstructCallback {
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext test, ExtensionContext unused) {
