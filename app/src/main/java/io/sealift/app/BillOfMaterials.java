@@ -32,16 +32,13 @@ final class BillOfMaterials {
   }
 
   /**
-   * Rewrites the bill of materials (BOM) from the third-party list (LIST). The arguments {@code
-   * libraries LIST BOM DIRECTORY} check the directory's jars and set their licences. The arguments
-   * {@code runtime LIST BOM} add the Java runtime that runs this class, because downloads and
-   * container images bundle different runtimes.
+   * Updates the bill of materials (BOM) from the third-party list (LIST). There are two modes: <ul><li>{@code libraries LIST BOM DIRECTORY} checks the directory's jars, and records their licences. <li>{@code runtime LIST BOM} adds the current Java runtime, which differs between downloads and container images.</ul>
    */
   public static void main(String[] arguments) throws IOException {
     boolean isRuntime = arguments[0].equals("runtime");
     Path file = Path.of(arguments[2]);
     if (!isRuntime && Files.notExists(file)) {
-      // Maven writes no bom.json with --offline. Packaging then fails, but tests must run.
+      // Tolerate a missing bom.json, which Maven omits with --offline, so that tests still run.
       return;
     }
     BillOfMaterials bill =

@@ -56,7 +56,7 @@ final class ClassTraining {
   private ClassTraining() {}
 
   /**
-   * Runs the commands, and fails when one of them ends in another way than it should.
+   * Runs the commands, and fails when one of them has an unexpected outcome.
    *
    * @throws IllegalStateException if a command ends unexpectedly
    * @throws ClassNotFoundException if a class of Sealift's jars cannot be loaded
@@ -119,7 +119,8 @@ final class ClassTraining {
         "secret");
   }
 
-  /** Runs a command that must fail with this reason, or succeed if the reason is empty. */
+  /** Runs a command, and checks its outcome.
+ * @param reason the expected error text, or an empty string if the command must succeed */
   private static void run(
       Map<String, String> environment, String reason, String command, Path... files) {
     String[] words =

@@ -30,8 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Generates fake coordinator responses for {@link ClassTraining}. They follow the records of the
- * API, so a new field needs no change here.
+ * Generates fake coordinator responses for {@link ClassTraining}. They are built by reflection from the API's record types, so a new field needs no change here.
  *
  * @param agent the address and the certificate of the only agent
  */
@@ -71,7 +70,7 @@ record FakeCoordinatorResponses(String agent, String certificateSha256) {
           ImageStatus.AVAILABLE,
           Problem.Severity.WARNING);
 
-  /** Returns the answer to the first line of an HTTP request. */
+  /** Returns the fake response for the given HTTP request line. */
   String responseTo(String requestLine) throws IOException {
     for (ApiRoute<?, ?> route : ROUTES) {
       if (requestLine.matches(".*" + route.toString().replaceAll(":\\w+", "[^/]+") + "[ ?].*")) {

@@ -28,15 +28,15 @@ public final class Sealift {
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] arguments) {
 
-    // TLS clients keep their key store in memory only, so its password needs no protection.
+    // Skip the slow password hashing for key stores, which TLS clients keep only in memory.
     System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
-    // JNA would unpack its code into this cache, which may be another user's after sudo -E.
+    // Keep JNA from unpacking into XDG_CACHE_HOME, which may be another user's after sudo -E.
     if (System.getenv("XDG_CACHE_HOME") != null) {
       System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
     }
     String temporary = System.getProperty("sealift.private.tmpdir");
     if (temporary != null) {
-      // Java deletes in reverse order, so the files of libraries go first.
+      // deleteOnExit runs in reverse order, so files that libraries add later are deleted first.
       new File(temporary).deleteOnExit();
     }
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.
@@ -44,7 +44,7 @@ public final class Sealift {
     System.exit(programFor(System.getenv(), input, arguments).execute(arguments));
   }
 
-  /** Creates the program with the commands that these arguments need. */
+  /** Builds the picocli root command, with only the subcommands needed for these arguments. */
   public static CommandLine programFor(
       Map<String, String> environment, InputStream input, String... arguments) {
     return commands(environment, input).buildFor(arguments);

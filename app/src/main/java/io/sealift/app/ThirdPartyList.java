@@ -12,7 +12,7 @@ record ThirdPartyList(List<Component> components, List<String> licencesWithText)
   static final String RUNTIME = "OpenJDK";
 
   /**
-   * One paragraph of the list.
+   * A third-party library, as described by one paragraph of {@code THIRD-PARTY.txt}.
    *
    * @param name the Maven group of the jars
    * @param parts other projects' code in the jars, and all native code

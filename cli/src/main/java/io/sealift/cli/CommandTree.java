@@ -94,9 +94,9 @@ public final class CommandTree {
   private final Consumer<CommandGroup> siteCommands;
 
   /**
-   * Prepares the commands that call a cluster.
+   * Creates a builder for the command tree.
    *
-   * @param siteCommands adds the commands that set up and run sites, which this module cannot know
+   * @param siteCommands adds the commands that set up and run sites, which are defined in the {@code app} module
    */
   public CommandTree(
       Map<String, String> environment, InputStream input, Consumer<CommandGroup> siteCommands) {
@@ -122,7 +122,7 @@ public final class CommandTree {
     return build(List.of());
   }
 
-  /** Creates the program with the commands that this command line needs. */
+  /** Builds the picocli root command, with only the subcommands needed for these arguments. */
   public CommandLine buildFor(String... arguments) {
     boolean isOne = arguments.length > 0 && !NEED_ALL.contains(arguments[0]);
     return build(isOne ? List.of(arguments) : List.of());

@@ -63,7 +63,7 @@ public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStr
             command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
       }
     } catch (IOException e) {
-      // A full disk may have room again soon. With this exit code, systemd tries again.
+      // Exit with FAILED so that systemd retries, because the disk may be full only briefly.
       return refuse(
           command, ExitCode.FAILED, "cannot write to %s (%s)".formatted(directory, e.getMessage()));
     }

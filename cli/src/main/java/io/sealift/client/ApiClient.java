@@ -64,7 +64,7 @@ public final class ApiClient {
   private final Proxies proxies;
   private final BooleanSupplier isStopped;
 
-  /** Creates a client that waits up to this long for a coordinator that is away. */
+  /** Creates a client that retries for up to {@code timeout} during a coordinator outage. */
   public ApiClient(ClientSettings settings, Duration timeout) {
     this(
         settings,
@@ -133,7 +133,7 @@ public final class ApiClient {
     return new ApiClient(settings, trust, longer, outage, proxies, isStopped);
   }
 
-  /** Returns a copy that sends nothing while the cluster is stopped: its port may be hijacked. */
+  /** Returns a client that sends nothing to a stopped cluster, whose port an attacker may hold. */
   public ApiClient unless(BooleanSupplier stopped) {
     return new ApiClient(settings, trust, timeout, outage, proxies, stopped);
   }
@@ -176,7 +176,7 @@ public final class ApiClient {
     return send(route, request instanceof ListFilter filter ? filter.parameters() : request);
   }
 
-  /** Calls a route with a single request, and gives up after this time. */
+  /** Calls a route once, without retries, and gives up after {@code limit}. */
   public <A> A callWithin(Duration limit, ApiRoute<?, A> route)
       throws IOException, InterruptedException {
     return decode(route, once(route, Map.of(), limit));
@@ -214,7 +214,7 @@ public final class ApiClient {
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
-        // At first contact, briefly retry "Kafka is unavailable": the coordinator may be starting.
+        // On first contact, briefly retry outage responses: the coordinator may be starting.
         boolean away =
             e instanceof RestFailure refusal
                 ? passing(refusal, attempt)
@@ -232,8 +232,7 @@ public final class ApiClient {
     }
   }
 
-  // Whether a refusal is transient. A first 401 counts: after a broken connection, HttpCall resends
-  // the request with the same nonce, which the coordinator rejects as a replay.
+  // Whether an error response is transient. A 401 on the first attempt is retried, because the coordinator may have mistaken an automatic resend for a replay attack.
   private static boolean passing(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
@@ -277,7 +276,7 @@ public final class ApiClient {
       if (!call.isConnected() && !(e instanceof SSLException)) {
         throw unconnected(e);
       }
-      // Diagnose the network path, unless the caller has a deadline or only --ca is missing.
+      // Skip the slow network diagnosis if the caller set a deadline, or just forgot --ca.
       boolean checks =
           timeout.equals(ANSWER_TIMEOUT) && !(CertificateProblem.isUntrusted(e) && trust.isEmpty());
       throw unreachable(
@@ -290,7 +289,7 @@ public final class ApiClient {
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {
       outage.reached();
-      // NONCE_USED for our fresh nonce means that HttpCall resent a request that had arrived.
+      // Our nonce was fresh, so NONCE_USED means that an automatic resend duplicated the request.
       if (refusal.is(RefusalReason.NONCE_USED)) {
         throw unreachable(
             "the connection broke; check whether the request was carried out", refusal);

@@ -32,10 +32,7 @@ public final class ApiConnectionDiagnosis {
     }
   }
 
-  /**
-   * Describes a fault in the path, if any. Skips plain HTTP, where a wrong URL scheme is the
-   * likelier cause.
-   */
+  /** Describes a fault in the network path to the API, if one is found. Does not check plain HTTP addresses, which more likely fail because of a wrong URL scheme. */
   static Optional<String> fault(HttpTarget api) {
     return api.trust()
         .flatMap(tls -> PathFaultDetector.of(api.dialer(), PortKind.API, api.trust()))

@@ -95,7 +95,7 @@ public final class ApiJson {
     }
   }
 
-  /** Decodes the array that another program has printed, with its fields' names in lower case. */
+  /** Decodes a JSON array printed by the external tool {@code program}. Field names are converted to lower case first. */
   public static <T> List<T> decodeRows(String json, Class<T> type, String program)
       throws IOException {
     try {
@@ -146,8 +146,7 @@ public final class ApiJson {
       if (raw != Refusal.class) {
         throw e;
       }
-      // Replace a refusal that only a newer release can decode with a generic refusal, so that the
-      // rest of the site's image list stays readable.
+      // The refusal's reason is unknown to this Sealift release. Substitute a generic reason, so that the rest of the response can still be decoded.
       return Refusal.of(
           RefusalReason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
     } catch (IllegalArgumentException | DateTimeException e) {
@@ -225,7 +224,7 @@ public final class ApiJson {
     return type.isRecord() && SHAPES.get(type).isText ? SHAPES.get(type).create(text) : null;
   }
 
-  /** Returns the JSON of a request, or of the content of a file. */
+  /** Serializes a request body or a file's content as JSON. */
   public static byte[] encode(Object value) throws IOException {
     return StrictJson.mapper().writeValueAsBytes(tree(value));
   }

@@ -47,9 +47,7 @@ public record BackupDownloader(
     return new BackupDownloader(client, key, keys, listed.files());
   }
 
-  /**
-   * Refuses a key that is not the cluster's current one.
-   *
+  /** Checks that the given recovery key is the cluster's current one.
    * @throws CommandFailure with {@code REFUSED} if the key is foreign or was replaced
    */
   public BackupDownloader requireCurrentKey() throws CommandFailure {
@@ -70,10 +68,8 @@ public record BackupDownloader(
     return files.stream().filter(file -> file.region().equals(region));
   }
 
-  /**
-   * Fetches a backup, checks who made it, and writes its plain content.
-   *
-   * @throws IOException also if it is damaged or forged
+  /** Downloads a backup, verifies its signature, and writes the decrypted data to {@code content}.
+   * @throws IOException if the download fails, or the backup is damaged or forged
    */
   public SealedBackup.Label open(BackupFileJson file, OutputStream content)
       throws IOException, InterruptedException {
@@ -93,8 +89,7 @@ public record BackupDownloader(
         Files.write(copy, piece, StandardOpenOption.APPEND);
       }
       SealedBackup backup = SealedBackup.read(name, copy);
-      // Check the backup's region, or a join command could hand one machine's secrets to another
-      // site.
+      // Check that the backup belongs to the expected region, so that a restore cannot hand one site's secrets to another site.
       if (!backup.label().region().equals(file.region())) {
         throw new IOException(name + ": belongs to another machine");
       }

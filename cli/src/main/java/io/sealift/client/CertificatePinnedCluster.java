@@ -24,9 +24,7 @@ import javax.net.ssl.SSLSocketFactory;
  * @param authorities all CA certificates that the cluster trusts, as in its {@code ca.pem}
  */
 public record CertificatePinnedCluster(ApiClient server, List<X509Certificate> authorities) {
-  /**
-   * Fetches the authority from the server, and then checks the server with it. Sends no secret.
-   *
+  /** Fetches the server's CA certificate, checks it against the pinned fingerprint, and uses it to authenticate the server. Sends no secret.
    * @param isPinned recognizes the authority by its fingerprint
    * @return empty if the server belongs to another cluster
    * @throws CommandFailure if a machine in between answers in place of the coordinator

@@ -63,7 +63,7 @@ public record ClientSettings(
   /** Environment: a PEM file with the trusted authorities of an HTTPS endpoint. */
   public static final String AUTHORITIES = "SEALIFT_CA";
 
-  /** Environment: the directory of a cluster of {@code sealift up}. */
+  /** The environment variable that names the directory of a local trial cluster. */
   public static final String DIRECTORY = "SEALIFT_DIR";
 
   /**
@@ -189,9 +189,8 @@ public record ClientSettings(
     throw CommandFailure.usage(name + ": must be http://host:port");
   }
 
-  /**
-   * Checks that the file, if one is named, has certificates.
-   *
+  /** Validates the path of a PEM file of CA certificates. Returns empty if no path is given.
+ * @param name the option or variable that supplied the path, for error messages
    * @throws CommandFailure with {@code USAGE} if no certificates can be read from the file
    */
   public static Optional<Path> authorities(String name, String file) throws CommandFailure {
@@ -210,10 +209,7 @@ public record ClientSettings(
     return new ClientSettings(endpoint, accessKey, authorities, certificates, owner);
   }
 
-  /**
-   * Returns the query parameters {@code own}, plus the impersonated {@code account} if the path
-   * accepts that parameter.
-   */
+  /** Returns the given query parameters, adding {@code account} if an account is being impersonated and the API path supports it. */
   List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);
     if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) {

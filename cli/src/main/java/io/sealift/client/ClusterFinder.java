@@ -53,10 +53,8 @@ public final class ClusterFinder {
     this(environment, note -> {});
   }
 
-  /**
-   * Creates a finder that reports to {@code notes} when it waits for a local cluster to start, or
-   * ignores {@code SEALIFT_LOGIN}.
-   */
+  /** Creates a finder.
+ * @param notes receives a message when the finder waits for a local cluster to start, or when it ignores {@code SEALIFT_LOGIN} */
   public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
     this.environment = Map.copyOf(environment);
     this.notes = notes;
@@ -68,7 +66,7 @@ public final class ClusterFinder {
    * @param source where its settings come from
    * @param console the address for browsers
    * @param trial the directory of {@code sealift up}, if the address comes from one
-   * @param isStopped whether it is known not to listen at its address now
+   * @param isStopped returns true while the cluster is known to be stopped
    */
   public record Cluster(
       ClientSettings settings,
@@ -93,8 +91,8 @@ public final class ClusterFinder {
   /**
    * Finds the cluster. If {@code sealift up} is starting it, waits for that.
    *
-   * @param directory that {@code --dir} names
-   * @param context that {@code --context} names
+   * @param directory the value of {@code --dir}
+   * @param context the value of {@code --context}
    * @throws CommandFailure with {@code USAGE} if the settings are missing or conflict, {@code
    *     NOT_FOUND} for an unknown context, or {@code FAILED} if a trial does not start in time
    */

@@ -17,10 +17,7 @@ import org.slf4j.LoggerFactory;
  * one byte of a file, so the kernel ends it when the process ends. Safe for use by many threads.
  */
 public final class ClusterStatusLock implements Closeable {
-  /**
-   * The locked byte of each file that this process has locked. Closing any other channel to such a
-   * file would release the lock.
-   */
+  /** Maps each file locked by this process to the offset of the locked byte. These files must not be reopened, because closing any channel to a file releases its POSIX locks. */
   private static final Map<Path, Long> OWN = new HashMap<>();
 
   private final Path file;

@@ -24,7 +24,7 @@ public final class ImageNames {
     return job.name().orElse("-") + job.version().map(number -> ":" + number).orElse("");
   }
 
-  /** The name of an image's versions: {@code web}, or {@code ACCOUNT/web} if it is shared. */
+  /** Returns the image's name without a version: {@code web}, or {@code ACCOUNT/web} for a shared image. */
   public static String name(ImageJson image) {
     // Prefix the owner if the image belongs to another account. An empty key name shows that,
     // because only the owner sees the key.

@@ -14,10 +14,7 @@ import java.util.function.Consumer;
  * when it ends. Thread-safe.
  */
 final class OutageTracker {
-  /**
-   * The timeout for the first contact. Including JVM startup, a command without a coordinator fails
-   * within 5 seconds.
-   */
+  /** The timeout for first reaching a coordinator. Chosen so that a command fails within 5 seconds, including JVM startup. */
   private static final Duration FIRST_CONTACT = Duration.ofSeconds(4);
 
   /** The minimum connect timeout: three round trips of 600 ms and one retransmission. */
@@ -45,10 +42,7 @@ final class OutageTracker {
     return reached;
   }
 
-  /**
-   * Returns how many processes compete for each processor here, from 1 to 8. A TLS handshake takes
-   * that much longer on a busy machine, which must not pass for a dead link.
-   */
+  /** Returns the load average per CPU, clamped to the range 1 to 8. It scales timeouts, so that a slow TLS handshake on a busy machine is not mistaken for a dead link. */
   static long load() {
     try {
       double running =
@@ -65,10 +59,7 @@ final class OutageTracker {
     return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
   }
 
-  /**
-   * Whether less than half of the timeout for first reaching the coordinator has passed, so that a
-   * retry still fits.
-   */
+  /** Whether there is still time to retry the first connection: less than half of {@link #FIRST_CONTACT} has elapsed. */
   boolean isEarly() {
     return age().multipliedBy(2).compareTo(FIRST_CONTACT) < 0;
   }

@@ -40,7 +40,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
     this.error = Optional.empty();
   }
 
-  /** Converts a refusal that is based on a site's view into the equivalent HTTP error. */
+  /** Converts a site's {@link Refusal} into the equivalent HTTP error. */
   public static RestFailure of(Refusal refusal) {
     int status =
         switch (refusal.code()) {

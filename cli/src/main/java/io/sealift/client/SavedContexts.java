@@ -131,10 +131,7 @@ public final class SavedContexts {
         .map(saved -> saved.get(ClientSettings.ACCESS_KEY_ID));
   }
 
-  /**
-   * Returns {@code settings} with its access key replaced by the key saved for the address {@code
-   * savedFor}, if there is such a key.
-   */
+  /** Returns a copy of {@code settings} that uses the access key saved for the cluster at {@code savedFor}. Returns {@code settings} unchanged if no such key is saved. */
   public ClientSettings withSavedKey(ClientSettings settings, URI savedFor) {
     String name = nameFor(new ClientSettings(savedFor, settings.accessKey(), Optional.empty()));
     Map<String, String> saved = contexts.getOrDefault(name, Map.of());
@@ -198,7 +195,7 @@ public final class SavedContexts {
     return name;
   }
 
-  /** The directory of a context that {@code sealift up} saved. */
+  /** Returns the trial cluster's directory, if the named context was created by {@code sealift up}. */
   Optional<Path> trialOf(String name) {
     return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
   }

@@ -3,7 +3,7 @@ package io.sealift.client;
 import io.sealift.model.release.NewerReleaseException;
 import java.io.IOException;
 
-/** Tells the user that this machine needs a newer release, and for what. */
+/** Thrown when this machine's Sealift must be upgraded. The message says what requires the upgrade. */
 public final class UpgradeNeededException extends IOException {
   private UpgradeNeededException(String message, NewerReleaseException cause) {
     super(message, cause);

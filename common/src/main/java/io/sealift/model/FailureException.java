@@ -1,8 +1,6 @@
 package io.sealift.model;
 
-/**
- * Work that failed, was refused or had to stop. The message is one line for users, without secrets.
- */
+/** Thrown when work fails, is refused or has to stop. The message is one line for users, without secrets. */
 public class FailureException extends Exception {
   private final FailureCode code;
 
@@ -16,7 +14,7 @@ public class FailureException extends Exception {
     this.code = code;
   }
 
-  /** The reason. It decides whether the work is tried again. */
+  /** Returns the failure code, which determines whether the work is retried. */
   public final FailureCode code() {
     return code;
   }

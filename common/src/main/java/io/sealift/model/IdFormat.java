@@ -1,8 +1,6 @@
 package io.sealift.model;
 
-/**
- * The valid forms of ids. An id becomes part of a path or a topic name only in one of these forms.
- */
+/** Validates the syntax of ids, so that they are safe to use in paths and topic names. */
 public final class IdFormat {
   /** A regular expression without groups for the id of an account, an agent or a region. */
   public static final String NAME = "[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])?";

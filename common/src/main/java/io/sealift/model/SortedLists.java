@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Binary searches by a property of the elements, which the JDK lacks. */
+/** Binary search in sorted lists by a property of the elements. The JDK has no such method. */
 public final class SortedLists {
   private SortedLists() {}
 

@@ -48,7 +48,7 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
 
   /**
    * Parses a header from an untrusted client. Empty if the header is not valid; a new trace then
-   * starts. Unknown versions are read like version 00, as the recommendation requires.
+   * starts. Unknown versions are read like version 00, as W3C Trace Context requires.
    */
   public static Optional<TraceParent> parse(String header) {
     if (header.length() > MAX_CHARACTERS) {
@@ -71,7 +71,7 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
     return text.chars().anyMatch(Character::isISOControl);
   }
 
-  /** Whether the text has as many digits as the forbidden value, and differs from it. */
+  /** Whether {@code text} is hexadecimal, is as long as {@code forbidden}, and differs from {@code forbidden}. */
   private static boolean isHexOtherThan(String text, String forbidden) {
     return Hex.hasDigits(text, forbidden.length()) && !text.equals(forbidden);
   }

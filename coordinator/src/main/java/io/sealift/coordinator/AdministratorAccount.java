@@ -21,11 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The administrator's account. The first start of the cluster creates it, with the access key from
- * the coordinator's key file.
+ * Creates the administrator's account at the cluster's first start, using the access key in the coordinator's key file.
  *
- * <p>An existing account gets only a key that this process has created. An older file may hold a
- * key that was deleted, disabled or suspended since. Thread-safe.
+ * <p>If the account already exists, the key is added only if this process generated it. A key from an older file may since have been deleted, disabled or suspended. Thread-safe.
  */
 final class AdministratorAccount implements OutboxMessageFactory.Administrator {
   private static final Logger LOGGER = LoggerFactory.getLogger(AdministratorAccount.class);

@@ -171,7 +171,7 @@ public final class Coordinator implements AutoCloseable {
     isCaughtUp = true;
     Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
     kafkaAccess.prepare(regions.get());
-    // The engine and the API sign tickets, so agents need the ticket key before they start.
+    // Announce the ticket key to agents before the engine and the API start signing tickets.
     Duration interval = TicketKeyAnnouncer.INTERVAL;
     var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, health, clock, interval));
     JobEngine engine = opened(startEngine(kafka, tickets, health, followed));
@@ -239,7 +239,7 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /**
-   * Starts a coordinator. Returns when it serves its API, and waits for Kafka without a limit.
+   * Starts a coordinator, and returns once its API is up. Waits indefinitely for Kafka.
    *
    * @throws IOException if its files or its port cannot be used
    * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
@@ -249,7 +249,7 @@ public final class Coordinator implements AutoCloseable {
     return start(settings, telemetry, reason -> {}, Map::of);
   }
 
-  /** Starts a coordinator, and passes the reason to {@code waits} while Kafka is unreachable. */
+  /** Starts a coordinator. While Kafka is unreachable, tells the {@code waits} callback why. */
   public static Coordinator start(
       CoordinatorSettings settings,
       Telemetry telemetry,

@@ -269,9 +269,7 @@ public record CoordinatorSettings(
   }
 
   /**
-   * Returns the problems of the API's configured TLS certificate. Returns none if the certificate
-   * from the cluster's authority can serve instead, so that a lost public certificate blocks
-   * neither a start nor a restore.
+   * Validates the API's configured TLS certificate, and returns its problems. The list is empty if a certificate from the cluster's authority is available as a fallback, so that a lost public certificate does not block startup or a restore.
    */
   private static List<String> certificateProblems(ConfigValues values) {
     Optional<Path> own =
@@ -291,8 +289,7 @@ public record CoordinatorSettings(
   }
 
   /**
-   * Finds a setting that names an unknown region. Without this check, a misspelled region would
-   * silently not require encryption.
+   * Finds a setting that names an unknown region. Without this check, a typo in a region's name could silently disable its encryption requirement.
    */
   Optional<String> unknownRegion(Predicate<RegionId> isInJournal) {
     Map<ConfigKey<?>, Stream<RegionId>> named =

@@ -90,8 +90,7 @@ record StartupChecks(
   }
 
   /**
-   * Refuses to start if the journal has lost records, because the rest would look like the whole
-   * state.
+   * Refuses to start if the journal has lost records, because the remaining records would be mistaken for the complete state.
    */
   private void requireWholeJournal() throws IOException {
     Optional<EngineClaim> claim =

@@ -39,7 +39,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   private static final Duration STEP = Duration.ofMillis(500);
   private static final Duration SAVE = Duration.ofSeconds(5);
 
-  /** The parts of an agent that has opened its store. */
+  /** The agent's components that become available once its store is open. */
   record AgentComponents(
       KafkaReporter reporter,
       ClusterSession session,

@@ -54,16 +54,14 @@ final class AgentEndpoints {
     return Futures.await(listen.apply(settings.bindHost(), port), "open port " + port);
   }
 
-  /** Reads the machine's addresses again, and returns whether one has changed. */
+  /** Refreshes this machine's network addresses, and returns whether any has changed. */
   boolean follow() {
     List<String> before = machine;
     machine = MachineAddresses.list();
     return followFirst() || !before.equals(machine);
   }
 
-  /**
-   * Looks for the machine's address, and returns whether it has changed. Uses the network only when
-   * the machine has lost the last address, so an idle site sends nothing.
+  /** Refreshes the machine's primary address, and returns whether it has changed. To save traffic, the network lookup runs only if the machine no longer has the previous address.
    */
   private boolean followFirst() {
     if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {

@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The health checks of the disks, certificates and network that an agent's settings name. Both
- * {@code sealift doctor} and the agent itself run them.
+/** Health checks for an agent's configured disks, certificates and network. Both {@code sealift doctor} and the agent itself run them.
  */
 public record AgentHealthChecks(RegionAgentSettings settings) {
   /**

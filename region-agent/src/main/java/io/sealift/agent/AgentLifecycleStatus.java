@@ -85,9 +85,7 @@ final class AgentLifecycleStatus {
     return joined;
   }
 
-  /**
-   * Returns a future that completes when the agent has loaded its saved view to serve hosts, but
-   * cannot join the cluster now.
+  /** Returns a future that completes when the agent starts to work offline: it cannot join the cluster, but serves hosts from its saved view.
    */
   CompletableFuture<Void> servesAlone() {
     return servesAlone;

@@ -284,7 +284,7 @@ final class ClusterSession {
     }
   }
 
-  /** Blocks while this region is removed from the cluster. With ACLs, Kafka refuses it earlier. */
+  /** Blocks while this region is marked as removed. With ACLs, Kafka denies access before this. */
   private void awaitRegion() throws InterruptedException {
     if (membership.isRemoved()) {
       reportRemoval();
@@ -294,9 +294,7 @@ final class ClusterSession {
     }
   }
 
-  /**
-   * Waits while the key ring's directive needs a newer release. Otherwise the agent would conclude
-   * that its region has no key ring, and might create one.
+  /** Blocks while the key ring directive is too new for this agent to read. Otherwise the agent would conclude that its region has no key ring, and might create one.
    */
   private void awaitRingDirective() throws InterruptedException {
     KeyDirectiveTracker keys = site.knownKeys();
@@ -352,7 +350,7 @@ final class ClusterSession {
    * report existing images as missing.
    */
   private void storeLost() {
-    // Ignore a removed region: its store only seems lost, as the cluster no longer accepts it.
+    // Skip this if the region was removed: its store is then rejected, but not actually lost.
     if (!membership.isRemoved() && stopTasks()) {
       heartbeat.close();
       String reason = site.entry().lost();
@@ -389,7 +387,7 @@ final class ClusterSession {
     }
   }
 
-  /** Closes the remaining Kafka clients. Until then, other agents can finish their transfers. */
+  /** Closes the remaining Kafka clients, kept open so that peers could finish transfers. */
   void disconnect() {
     readers.forEach(TopicReader::close);
     renewal.ifPresent(CertificateRenewal::close);

@@ -24,18 +24,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the agent's key ring with the journal, at the start and then every two seconds, and
- * reports the differences. An agent without its region's ring does not start. A running agent waits
- * until the ring is back. An outage of Vault or of the bucket says nothing about the ring: the
- * agent waits, also at its start.
+ * reports the differences. If the region's key ring is missing, startup fails, while a running agent waits for the ring to return. During an outage of Vault or the bucket, the agent always waits, even at startup.
  *
- * <p>Used by the starting thread, and then by its own. Any thread may call {@link #protection}.
+ * <p>Used first by the startup thread, then by the monitor's background thread. Any thread may call {@link #protection}.
  */
 final class KeyRingMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingMonitor.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  // How often the key ring is reported until a coordinator accepts it. The interval is short,
-  // because a Kafka broker may hold back one response until the next is ready.
+  // The interval for re-sending the key ring report until a coordinator accepts the ring. It is
+// short because a Kafka broker may delay a response until the next one is ready.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -68,10 +66,7 @@ final class KeyRingMonitor implements AutoCloseable {
     this.storeIsEmpty = storeIsEmpty;
   }
 
-  /**
-   * Waits until a coordinator has accepted the key ring as the region's, and starts the periodic
-   * checks. Call this after the store was accepted, because only then have all directives about the
-   * key ring arrived.
+  /** Waits until a coordinator has confirmed that the key ring belongs to this region, then starts the periodic checks. Call this after a coordinator has accepted the store, so that all directives about the key ring have arrived.
    *
    * @throws KmsException if the directory does not hold the region's ring
    */
@@ -172,9 +167,7 @@ final class KeyRingMonitor implements AutoCloseable {
     }
   }
 
-  /**
-   * Sends the report, and adds whether the store has snapshots. Only this method asks the store, so
-   * that a bucket does not get a request for every check.
+  /** Sends the key ring report, with a flag for whether the store has snapshots. The store is queried here instead of at every check, to save S3 requests.
    */
   private void send(KeyRingChecked report) {
     reporter.accept(report.withHasSnapshots(!storeIsEmpty.getAsBoolean()));

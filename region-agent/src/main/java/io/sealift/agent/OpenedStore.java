@@ -32,9 +32,9 @@ record OpenedStore(
         StoreIdentityFile.open(location, settings.region(), new RandomIdSource()),
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
-        // Several agents on one bucket need both conditional writes and Vault. If the bucket could
-        // not be tested and Vault is not configured, assume conditional writes, so that the status
-        // names Vault as the missing part.
+        // Agents can share a bucket only with conditional writes and Vault. If the bucket is
+// untested and Vault is not configured, assume that conditional writes work, so that
+// the user is told about the missing Vault instead.
         location.sharedFiles().isPresent() || (!isChecked && settings.keys().vault().isEmpty()));
   }
 }

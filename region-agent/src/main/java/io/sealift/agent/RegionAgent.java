@@ -185,9 +185,7 @@ public final class RegionAgent implements AutoCloseable {
     return start(settings, telemetry, UnaryOperator.identity());
   }
 
-  /**
-   * Starts an agent that sends its task reports through the decorator {@code reports}, and returns
-   * when it takes tasks. Tests use this to simulate a hostile agent.
+  /** Starts an agent, and blocks until it accepts tasks. {@code reports} decorates the agent's {@link Reporter}, which lets tests simulate a hostile agent.
    *
    * @throws StoreException if the store is not the region's, or this agent is running already
    * @throws KmsException if the key ring is not the region's, or no password opens it
@@ -306,8 +304,7 @@ public final class RegionAgent implements AutoCloseable {
     return services.managementEndpoint();
   }
 
-  /**
-   * Completes with a one-line reason when the agent cannot continue. The owner must then close it.
+  /** Returns a future that completes with a one-line reason if the agent fails fatally. The caller must then close the agent.
    */
   public CompletionStage<String> failure() {
     return status.failure();

@@ -82,8 +82,7 @@ public record RegionAgentSettings(
   /**
    * Where metrics and health are served.
    *
-   * @param bindHost address or name to listen on. If several machines share the name, this
-   *     machine's address is used, also after it changes
+   * @param bindHost address or name to listen on. If the name resolves to several machines, the server listens on this machine's current address
    * @param certificate enables TLS
    */
   public record Management(String bindHost, Optional<CertificateFiles> certificate) {}

@@ -71,9 +71,7 @@ final class StoreMonitor {
     }
   }
 
-  /**
-   * Advances the timeouts; call it once a second. Counts calls instead of reading a clock, because
-   * the process may have been suspended.
+  /** Advances the timers that detect a hung store. Must be called once a second. Time is measured by counting calls, so that suspending the process does not cause a timeout.
    */
   void tick(boolean hasAttempts) {
     silentSeconds.incrementAndGet();

@@ -25,9 +25,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Gets the agent's store accepted by a coordinator. Until then, the agent takes no tasks and is not
- * registered. An agent with another store than its region's does not start.
+/** Registers the agent's store with a coordinator. The agent does not register itself or take tasks until the store is accepted. Startup fails if the region already uses a different store.
  */
 final class StoreRegistration implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreRegistration.class);
@@ -36,9 +34,7 @@ final class StoreRegistration implements AutoCloseable {
   // Kafka broker may hold back a response for up to two seconds unless another one follows.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
-  /**
-   * How many times the agent asks the coordinators to accept a store that is marked with another
-   * cluster's id, before its start fails.
+  /** The maximum number of registration requests for a store that carries another cluster's id. If no request is accepted, the agent fails to start.
    */
   private static final int FOREIGN_OFFERS = 20;
 
@@ -176,7 +172,7 @@ final class StoreRegistration implements AutoCloseable {
             region);
   }
 
-  /** Whether the store has no snapshots. In an outage, whether it had none at the start. */
+  /** Whether the store has no snapshots. If the store is unreachable, returns the result from the agent's startup. */
   boolean isEmpty() {
     try {
       return location.isEmpty();

@@ -19,9 +19,7 @@ import org.slf4j.LoggerFactory;
 final class WritabilityMonitor {
   private static final Logger LOGGER = LoggerFactory.getLogger(WritabilityMonitor.class);
 
-  /**
-   * A healthy directory gets a test write only once in this many checks: once a minute, as often as
-   * the view is saved.
+  /** The number of checks between test writes to a healthy directory. This gives one write a minute, the same rate at which the view is saved.
    */
   private static final int QUIET_CHECKS = 30;
 

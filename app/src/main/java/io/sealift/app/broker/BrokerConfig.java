@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * The settings of a site's Kafka broker.
  *
- * @param certificate the directory of the broker's certificate, which is that of a super user
+ * @param certificate the directory of the broker's certificate, which has Kafka superuser rights
  */
 public record BrokerConfig(
     String host, int port, Optional<Integer> localPort, Path data, Path certificate) {

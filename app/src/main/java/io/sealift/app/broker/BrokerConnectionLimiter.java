@@ -55,10 +55,10 @@ final class BrokerConnectionLimiter {
    */
   private static final int SITE_BYTES = 4 << 20;
 
-  /** The bytes per period for a site without ACLs: enough to receive Kafka's refusal. */
+  /** The byte budget per period for a site without ACLs: just enough to get as far as Kafka's authorization error. */
   private static final int REFUSED_SITE_BYTES = 256 << 10;
 
-  /** The fixed cost that each request adds to its size in the site's budget. */
+  /** The overhead in bytes that is charged to a site's budget for each request, on top of the request's size. */
   private static final int REQUEST_BYTES = 256;
 
   private final KnownClientAddresses known;
@@ -93,8 +93,7 @@ final class BrokerConnectionLimiter {
   }
 
   /**
-   * A client connection. It acts as a memory pool, because Kafka then passes it the size of each
-   * request before reading the body.
+   * A client connection. It extends Kafka's memory pool in order to learn the size of each request before Kafka reads the body.
    */
   private final class Connection extends SimpleMemoryPool {
     final SelectionKey key;
@@ -126,8 +125,7 @@ final class BrokerConnectionLimiter {
   }
 
   /**
-   * Registers a new connection, and returns its memory pool. If there are too many handshakes, the
-   * address with the most loses its oldest one.
+   * Registers a new connection, and returns its memory pool. If too many handshakes are pending, drops the oldest handshake of the busiest client address.
    */
   synchronized MemoryPool opened(SelectionKey key) {
     Connection fresh = new Connection(key);
@@ -197,7 +195,7 @@ final class BrokerConnectionLimiter {
     }
   }
 
-  /** Starts the next period. Cuts slow handshakes, and the connections of removed sites. */
+  /** Starts the next rate-limiting period. Disconnects removed sites, and clients whose handshake takes too long. */
   synchronized void nextPeriod() {
     handshakes.stream().filter(each -> each.isOld).forEach(each -> shutDown(each.key));
     handshakes.forEach(each -> each.isOld = true);

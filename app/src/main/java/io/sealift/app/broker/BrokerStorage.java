@@ -66,7 +66,7 @@ final class BrokerStorage {
   /**
    * Opens the storage. New storage is formatted first.
    *
-   * @throws IOException also if the disk is too full for a start
+   * @throws IOException if, for example, the disk is too full to start Kafka
    */
   static BrokerStorage open(Path directory) throws IOException {
     requireCurrentFormat(directory);
@@ -108,7 +108,7 @@ final class BrokerStorage {
     }
   }
 
-  /** Refuses the storage of an older cluster, because a start of Kafka would change its files. */
+  /** Checks that this Sealift version supports the storage's data format. Call this before starting Kafka, which would modify the files. */
   static void requireCurrentFormat(Path directory) throws IOException {
     for (String name :
         Objects.requireNonNullElse(directory.resolve(DATA).toFile().list(), new String[0])) {
@@ -126,7 +126,7 @@ final class BrokerStorage {
     }
   }
 
-  /** Formats the storage. A power cut leaves either all of the format or nothing. */
+  /** Formats the broker's storage atomically: prepares it in the temporary directory {@code fresh}, and renames that into place. */
   private void format(Path fresh) throws IOException {
     Directories.delete(fresh);
     format(Files.createDirectory(fresh).toString());
@@ -162,12 +162,12 @@ final class BrokerStorage {
     return data;
   }
 
-  /** Describes the lack of disk space if too little is free to start Kafka; otherwise empty. */
+  /** Returns an error message if there is too little free disk space to start Kafka. */
   Optional<String> shortage() {
     return roomToStart.shortage();
   }
 
-  /** Describes the lack of disk space if a start in progress must be aborted. */
+  /** Returns an error message if free disk space is so low that Kafka's ongoing startup must be aborted. */
   Optional<String> shortageInRecovery() {
     return roomToRecover.shortage();
   }

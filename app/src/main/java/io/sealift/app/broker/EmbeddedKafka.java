@@ -26,20 +26,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A real Kafka broker in this process, both KRaft broker and controller. It keeps all data in one
- * directory, and a restart finds it there, also after {@code kill -9}. If its disk is full, it
- * stops, and starts again when there is space. Two processes cannot use one directory, because
+ * A real Kafka broker in this process, both KRaft broker and controller. Its data is kept in one directory, and survives restarts and {@code kill -9}. The broker stops when the disk is full, and restarts when space is available. Two processes cannot use one directory, because
  * Kafka's lock file prevents it.
  */
 public final class EmbeddedKafka implements AutoCloseable {
-  /** The broker's limits for share groups allow this many regions. */
+  /** The maximum number of regions, given the broker's limits on Kafka share groups. */
   public static final int MAX_REGIONS = 32;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(EmbeddedKafka.class);
   private static final String PORT_FILE = "port";
   private static final long LOOK_FOR_ROOM_MILLIS = 500;
   private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-  // Restarts are limited, because repeated failures are not caused by a briefly full disk.
+  // Give up restarting the broker after this many consecutive failures not caused by a full disk.
   private static final int MAX_FAILURES = 5;
   private static final Duration SETTLED = Duration.ofMinutes(1);
 
@@ -64,7 +62,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   /**
    * Starts a broker for clients on this machine. Creates its storage if the directory is new.
    *
-   * @param port 0 for the last port if it is free, otherwise any free port
+   * @param port the port to listen on; 0 reuses the previous run's port if possible, or else picks a free one
    */
   public EmbeddedKafka(Path directory, int port) {
     this(directory, KafkaServerProperties.LOOPBACK, port, Optional.empty(), Optional.empty());
@@ -99,7 +97,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   }
 
   /**
-   * Starts a broker for clients on all machines.
+   * Starts a broker that accepts remote clients over mutual TLS.
    *
    * @param host the name under which clients reach this machine; 127.0.0.1 admits no other machine
    * @throws IOException with the reason, if the broker does not start
@@ -124,14 +122,14 @@ public final class EmbeddedKafka implements AutoCloseable {
    * Renames the data directory of a stopped broker, so that it starts empty. The old data may be
    * too damaged for a start.
    *
-   * @throws IOException if the data has a format that this release cannot read
+   * @throws IOException if the data has a format that this Sealift version cannot read
    */
   public static void setAside(Path directory) throws IOException {
     BrokerStorage.setAside(directory);
   }
 
   /**
-   * Loads the libraries that a broker would load later: for its sockets, and for each compression.
+   * Preloads the native libraries that the broker needs for sockets and compression codecs.
    */
   public static void loadNativeCode() {
     TcpSocketTuning.loadNativeCode();
@@ -172,8 +170,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   }
 
   /**
-   * Ends the process if the disk becomes full during a start. Otherwise Kafka would consider its
-   * records damaged and delete them. Ending the process does no harm.
+   * Terminates the process if the disk fills up while the broker starts. Otherwise Kafka would mistake its records for damaged ones, and delete them.
    */
   private void guardStart() {
     while (starting) {
@@ -204,8 +201,8 @@ public final class EmbeddedKafka implements AutoCloseable {
         .atError()
         .addKeyValue("reason", shortage.orElse("its disk failed"))
         .log("kafka has stopped until its disk has free space");
-    // Interrupt this thread to skip the first wait in Kafka's shutdown: up to five minutes for its
-    // controller, which may have failed too.
+    // Set the interrupt flag, so that Kafka's shutdown does not wait up to five minutes for the
+// controller, which may have failed too.
     Thread.currentThread().interrupt();
     stop();
     if (Thread.interrupted()) {
@@ -268,7 +265,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         keeper.submit(
             () -> {
               stop();
-              // This also cancels the restart of a broker that waits for space.
+              // This also cancels the restart of a broker that is waiting for free disk space.
               keeper.shutdownNow();
             });
     try {

@@ -14,8 +14,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds free TCP ports on the loopback address, and can remember a port across restarts. */
 public final class FreePort {
-  // These ports are below the ones that Linux, macOS and Windows use for outgoing connections. Such
-  // a connection could take the port after this check and before the server starts.
+  // Stay below the ephemeral port ranges of Linux, macOS and Windows. Otherwise an outgoing
+// connection could take the chosen port before the server binds it.
   private static final int FIRST = 20_000;
   private static final int LAST = 32_000;
   private static final int MAX_TRIES = 100;
@@ -23,8 +23,7 @@ public final class FreePort {
   private FreePort() {}
 
   /**
-   * Returns any free port that no outgoing connection will use. For a minute, no other call returns
-   * it, also in another process. The server must bind with {@code SO_REUSEADDR}, as Java does.
+   * Returns a free port below the ephemeral port range, and reserves it for a minute, even against other processes that call this method. The server must bind with {@code SO_REUSEADDR}, as Java does.
    */
   public static int any() throws IOException {
     for (int tries = 1; ; tries++) {
@@ -86,7 +85,7 @@ public final class FreePort {
     return port;
   }
 
-  /** Returns 0 if the text is no port. */
+  /** Parses a port number, or returns 0 if the text is not a valid port. */
   public static int parse(String text) {
     return text.matches("[0-9]{1,5}") && Integer.parseInt(text) < (1 << 16)
         ? Integer.parseInt(text)

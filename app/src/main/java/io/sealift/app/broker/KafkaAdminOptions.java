@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of commands that change Kafka: its address and the access rights. */
+/** The connection options of commands that administer Kafka: the broker address and the admin credentials. */
 public final class KafkaAdminOptions {
   @Option(
       names = "--bootstrap-servers",

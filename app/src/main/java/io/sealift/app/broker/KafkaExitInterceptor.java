@@ -6,8 +6,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /**
- * When its disk fails, Kafka ends the whole process without a message. With this class, only the
- * thread that noticed the failure ends, and the embedded brokers of this process are notified.
+ * Stops Kafka from silently terminating the JVM after a disk failure. Instead, only the failing thread ends, and the embedded brokers of this process are notified.
  */
 final class KafkaExitInterceptor {
   private static final Set<Runnable> BROKERS = new CopyOnWriteArraySet<>();
@@ -20,7 +19,7 @@ final class KafkaExitInterceptor {
 
   private KafkaExitInterceptor() {}
 
-  /** Calls {@code broker} whenever Kafka wants to end the process. It must return quickly. */
+  /** Registers a listener that runs whenever Kafka tries to exit the process. The listener must return quickly. */
   static void addListener(Runnable broker) {
     BROKERS.add(broker);
   }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ShareFetchRequest;
 
-/** Finds a site's requests that would take far more of Kafka's memory than their size. */
+/** Detects requests from sites that are small on the wire but would make Kafka allocate a lot of memory. */
 final class KafkaRequestFilter {
   /**
    * The maximum size in bytes of any request other than a produce request. It also limits the total
@@ -31,11 +31,11 @@ final class KafkaRequestFilter {
    */
   private static final int LARGE = (1 << 20) + (64 << 10);
 
-  /** The limit of records plus headers in one batch. An agent's batch has a few hundred. */
+  /** The maximum total number of records and headers in one batch. An agent's batch has a few hundred. */
   private static final int MAX_PARTS = 4_000;
 
   /**
-   * Limits a fetch's wait, because the fetch keeps its memory even after its connection has ended.
+   * The maximum wait time that a fetch request may ask for. A waiting fetch holds memory even after its connection is closed.
    */
   private static final int MAX_WAIT_MILLIS = 120_000;
 
@@ -68,7 +68,7 @@ final class KafkaRequestFilter {
       return request.limit() <= LARGE;
     }
     if (header.apiKey() == ApiKeys.PRODUCE) {
-      // Check the raw bytes before parsing. From version 9, byte 0 is zero if there is no
+      // Check the raw bytes before parsing. Since protocol version 9, byte 0 is zero if there is no
       // transactional id, and byte 7 is the number of topics plus 1.
       return request.limit() <= LARGE
           && version >= 9
@@ -111,8 +111,8 @@ final class KafkaRequestFilter {
     return parts <= MAX_PARTS;
   }
 
-  // Limit the partitions that a site names, because Kafka's fetch session keeps each of them in
-  // memory, even if it does not exist.
+  // Limits the partitions in a site's fetch requests, because Kafka's fetch session keeps every
+// requested partition in memory, even a nonexistent one.
   private boolean reads(Collection<?> named, int waitMillis) {
     if (!partitions.containsAll(named) && ("" + partitions + named).length() <= SMALL) {
       partitions.addAll(named);

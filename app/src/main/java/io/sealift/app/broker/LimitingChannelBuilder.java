@@ -17,9 +17,7 @@ import org.apache.kafka.common.network.Selector;
 import scala.Option;
 
 /**
- * Puts a {@link BrokerConnectionLimiter} between a running broker and its connections. Kafka's
- * plug-ins get no socket, so they cannot close a silent connection. Therefore this class uses
- * private fields. If a new Kafka lacks one, the broker does not start.
+ * Puts a {@link BrokerConnectionLimiter} between a running broker and its connections. It uses reflection on Kafka's private fields, because the plug-in APIs cannot close an idle connection. If a Kafka upgrade removes one of those fields, the broker fails to start.
  */
 record LimitingChannelBuilder(ChannelBuilder original, BrokerConnectionLimiter guard)
     implements ChannelBuilder {

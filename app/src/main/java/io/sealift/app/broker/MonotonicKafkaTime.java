@@ -6,10 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * A clock for Kafka that never goes back, and follows a jump ahead only after it has lasted an
- * hour. After a step back by an hour, a broker would otherwise not connect to its controller for an
- * hour. After a step ahead, it would delete records early, and keep those that it dates in the
- * future.
+ * A wall clock for Kafka that never runs backwards, and accepts a forward jump of the system time only after an hour. <p>With the system clock, setting the time back would stop the broker from connecting to its controller until the time has caught up. Setting it forward would expire old records too early, and give new records timestamps in the future.
  */
 final class MonotonicKafkaTime implements Time {
   private static final long CONFIRMATION_MILLIS = TimeUnit.HOURS.toMillis(1);

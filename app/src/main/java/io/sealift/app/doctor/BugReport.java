@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class BugReport {
   /**
-   * The text settings that the report shows. Others may contain secrets, such as a password
+   * Matches the names of string settings that are safe to show. Other string settings may contain secrets, such as a password
    * command.
    */
   private static final Pattern SHOWN_TEXTS = Pattern.compile(".*[.-](host|servers|id|region|url)");
@@ -54,7 +54,7 @@ final class BugReport {
         .forEach(redaction::learn);
   }
 
-  /** Shows the values of declared settings, and only the names of all others. */
+  /** Adds a section that lists the settings, hiding values that may be secret. */
   void addSettings(String source, List<ConfigKey<?>> keys, ConfigValues values) {
     List<String> lines = new ArrayList<>();
     for (ConfigKey<?> key : keys) {
@@ -90,7 +90,7 @@ final class BugReport {
     sections.put("Log of " + agent, notes.log().stream().map(UntrustedText::text).toList());
   }
 
-  /** Collects the facts of the system, and returns the whole report. */
+  /** Collects system information, and returns the whole report. */
   String text(
       List<String> checks, Map<String, String> environment, Optional<TrialClusterLayout> trial) {
     Map<String, List<String>> all = new LinkedHashMap<>();

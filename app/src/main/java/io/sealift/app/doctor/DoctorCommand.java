@@ -179,7 +179,7 @@ public final class DoctorCommand extends Subcommand {
     }
   }
 
-  /** Starts the checks of the image server and the follow timers, each with its separate login. */
+  /** Starts checking this host's image server and {@code image follow} timers, including the login that each of them uses. */
   private void startOnHost() throws InterruptedException {
     try {
       Optional<CheckResult> server = SystemTools.unit("sealift-serve");

@@ -170,8 +170,7 @@ record LoginChecks(
   }
 
   /**
-   * Reports an unreachable site as not checked. Most branches are behind NAT, which matters only
-   * for a machine that imports or reads there.
+   * Reports an unreachable site as not checked. Most sites are behind NAT, which is a problem only if this machine must transfer images to or from them.
    */
   private static List<CheckResult> optional(List<CheckResult> lines) {
     boolean isReached =

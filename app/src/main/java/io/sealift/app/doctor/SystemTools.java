@@ -20,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs system programs such as systemctl and journalctl. A missing program is no error, because the
- * doctor runs everywhere.
+ * Runs system programs such as systemctl and journalctl. A missing program is no error, because {@code sealift doctor} must also work on machines without systemd.
  */
 final class SystemTools {
   private static final int TIMEOUT_SECONDS = 10;
@@ -35,7 +34,7 @@ final class SystemTools {
     return Files.isDirectory(Path.of("/run/systemd/system"));
   }
 
-  /** Returns the program's output, or nothing. */
+  /** Runs a command and returns its output, or an empty string if it cannot be run. */
   static String output(String... command) {
     try {
       Process process =

@@ -1,6 +1,5 @@
 /**
- * {@code sealift doctor}: finds what this machine does, checks it, and writes the report. It
- * changes nothing else.
+ * {@code sealift doctor}: detects the Sealift services and logins on this machine, checks their health, and can write a bug report. It repairs nothing.
  */
 @NullMarked
 package io.sealift.app.doctor;

@@ -58,7 +58,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   }
 
   /**
-   * Selects the files of all sites of a trial, because they are all on the head office's machine.
+   * Selects the files to back up for a trial cluster. Includes every site, because all sites share the head office's machine.
    */
   public static BackedUpSiteFiles of(CoordinatorSettings coordinator, TrialClusterLayout trial) {
     return new BackedUpSiteFiles(
@@ -99,7 +99,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
     return new BackupContents(files);
   }
 
-  /** Returns the files of the configured roles, and the S3 credentials. */
+  /** Returns the paths of the configured roles' settings files, and of the S3 credentials file. */
   public static List<Path> settingsOf(MachineLayout site) throws IOException {
     return Stream.concat(
             Role.configuredIn(site.settings()).values().stream(),

@@ -44,7 +44,7 @@ public record MachineLayout(Path settings, Path data) {
   private static final String KEY_RING = "key-ring";
 
   /**
-   * Matches the path of the agent's certificate. No option moves that file, so its path shows the
+   * Matches the path of the agent's certificate. That file's location within a site is fixed, so its path reveals the
    * directory in which the site was set up.
    */
   private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
@@ -63,7 +63,7 @@ public record MachineLayout(Path settings, Path data) {
     return settings.resolve("tls");
   }
 
-  /** The file of the S3 credentials. It exists if the set-up took them from its environment. */
+  /** Returns the path of the S3 credentials file. The file exists if the setup command found credentials in its environment variables. */
   public Path s3Credentials() {
     return settings.resolve(StoreSettingsChange.CREDENTIALS_FILE);
   }
@@ -102,8 +102,7 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Creates the missing directories of the machine and of its roles. Makes the services' Unix user
-   * the owner of the roles' empty directories.
+   * Creates the machine's common directories and those in {@code ofRoles}, if missing. Empty role directories are given to the Unix user that runs the services.
    */
   public void createDirectories(Collection<Path> ofRoles) throws IOException {
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
@@ -128,7 +127,7 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Creates the roles' certificate directories in the package's layout, where only root may do so.
+   * Creates the roles' certificate directories for a Debian package installation, where this requires root.
    */
   public void createCertificateDirectories(Collection<String> roles) throws IOException {
     if (isPackage()) {
@@ -136,12 +135,12 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /** Replaces a role's settings. The services can only read them. */
+  /** Overwrites a role's settings file. The file is read-only for the services. */
   public void writeSettings(Path file, String text) throws IOException {
     writeSettings(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Replaces any file in the settings directory. The services can only read it. */
+  /** Overwrites a file in the settings directory. The file is read-only for the services. */
   public void writeSettings(Path file, byte[] content) throws IOException {
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
       writeIfChanged(file, content);
@@ -153,8 +152,7 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Writes the file only if its text differs. So on a full disk, {@code sealift up} does not fail
-   * here, but at Kafka's start, which has a more helpful error message.
+   * Writes the file unless it already has this content. This lets {@code sealift up} get as far as starting Kafka on a full disk, where the error message is more helpful.
    */
   public static void writeIfChanged(Path file, String text) throws IOException {
     writeIfChanged(file, text.getBytes(StandardCharsets.UTF_8));
@@ -167,10 +165,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Checks the coordinator's data format, before a command changes any file. The roles check
-   * directories outside this layout themselves.
-   *
-   * @throws IOException if this release cannot read the format; other errors are ignored
+   * Checks the coordinator's data format, before a command changes any file. Data directories outside this layout are checked later, by the service that uses them.
+ * @throws IOException if this Sealift version cannot read the format; other errors are ignored
    */
   public void requireCurrentFormat() throws IOException {
     try (ActingUser.Scope services = actAsServices()) {
@@ -220,13 +216,13 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /** Changes the paths in the settings of a site that was moved or copied here. */
+  /** Updates the paths in a site's settings files after its directory was moved or copied. */
   public void updatePathsAfterMove() throws IOException {
     Map<Role, Path> files = Role.configuredIn(settings);
     String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
     if (otherHome(agent).isPresent()) {
-      // Rewrite the agent's file last: its old paths reveal the move, so the next run repeats an
-      // interrupted rewrite.
+      // The agent's file comes last. A move is detected by the old paths in that file, so an
+// interrupted rewrite is repeated on the next run.
       for (Path file : files.values()) {
         writeSettings(file, rewritePaths(agent, Files.readString(file)));
       }
@@ -234,8 +230,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Rewrites the paths in {@code text} from the site's old directory, which {@code agentSettings}
-   * shows, to this one.
+   * Replaces the site's old directory with its current directory in all paths in {@code text}.
+ * @param agentSettings the content of the agent's settings file, from which the old directory is derived
    */
   public String rewritePaths(String agentSettings, String text) throws IOException {
     return otherHome(agentSettings)

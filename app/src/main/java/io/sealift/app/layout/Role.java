@@ -28,7 +28,7 @@ public enum Role {
 
   private final String command;
 
-  /** The setting that shows that the role is configured. The package's template does not set it. */
+  /** The name of a setting whose presence marks the role as configured. The Debian package's template leaves it unset. */
   private final String setting;
 
   Role(String command, String setting) {

@@ -111,7 +111,7 @@ public final class SettingsFile {
     text = text.stripTrailing() + "\n" + line + "\n";
   }
 
-  /** Returns the value as a properties file must have it. */
+  /** Escapes a value for use in a properties file. */
   public static String escaped(String value) {
     return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
   }
@@ -120,7 +120,7 @@ public final class SettingsFile {
     text = text.replaceAll("(?m)^[ \\t]*" + Pattern.quote(name) + "[ \\t=:].*\\n?", "");
   }
 
-  /** Returns the {@link StoreAndKeySettings} that the file has, by name. */
+  /** Returns the file's {@code s3.*} and {@code keys.*} settings, keyed by setting name. */
   public Map<String, String> storeAndKeys() throws IOException {
     Map<String, String> found = new HashMap<>();
     Properties all = properties();
@@ -132,7 +132,7 @@ public final class SettingsFile {
     return found;
   }
 
-  /** The directories that the role writes, except those of certificates. */
+  /** Returns the directories that the role writes to, excluding certificate directories. */
   public List<Path> directories() throws IOException {
     List<Path> directories = new ArrayList<>();
     for (String name : properties().stringPropertyNames()) {
@@ -151,7 +151,7 @@ public final class SettingsFile {
     return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
   }
 
-  /** The names of the settings of the ports that the role listens on. */
+  /** Returns the names of the settings that configure the role's listening ports. */
   public List<String> ports() throws IOException {
     return properties().stringPropertyNames().stream()
         .filter(name -> name.matches("(?!.*advertised).*[.-]port"))
@@ -180,7 +180,7 @@ public final class SettingsFile {
   /**
    * Checks the settings against the systemd sandbox of the package's services.
    *
-   * @throws CommandFailure with {@code USAGE} for a hidden directory or a port below 1024
+   * @throws CommandFailure with {@code USAGE} for a directory that is inaccessible in the sandbox, or a port below 1024
    */
   public void requireAllowed() throws IOException, CommandFailure {
     if (!layout.isPackage()) {
@@ -198,7 +198,7 @@ public final class SettingsFile {
   }
 
   /**
-   * Refuses paths that the sandbox of the package's services hides.
+   * Checks that the paths are accessible from inside the services' systemd sandbox.
    *
    * @throws CommandFailure with {@code USAGE} for a path in a home or temporary directory
    */
@@ -223,7 +223,7 @@ public final class SettingsFile {
   }
 
   /**
-   * Reads the saved file as its role does, with the overrides in {@code replaced}.
+   * Parses the saved file in the same way as the service does at startup, applying the overrides in {@code replaced}.
    *
    * @throws CommandFailure with {@code USAGE} if a setting is missing or invalid
    */

@@ -48,7 +48,7 @@ public final class StoreAndKeySettings {
   private final ConfigValues values;
 
   /**
-   * Parses settings by name.
+   * Parses the settings from a map of setting names to values.
    *
    * @throws ConfigException if a setting is unknown, invalid, or conflicts with another
    */
@@ -79,7 +79,7 @@ public final class StoreAndKeySettings {
                             + " docs/reference/configuration.md")));
   }
 
-  /** The settings that name files, with absolute paths. */
+  /** Returns the absolute path of each file-valued setting, keyed by setting name. */
   public Map<String, Path> files() {
     Map<String, Path> files = new TreeMap<>();
     for (ConfigKey<?> key : KEYS) {
@@ -95,7 +95,7 @@ public final class StoreAndKeySettings {
     return BucketConfig.of(values);
   }
 
-  /** The settings of a key ring with this directory. */
+  /** Returns the settings for a key ring that is stored in {@code directory}. */
   public KeyRingSettings keys(Path directory) {
     return KeyRingConfig.of(directory, values);
   }
@@ -136,7 +136,7 @@ public final class StoreAndKeySettings {
     }
   }
 
-  /** Refuses a directory with a store of another format. Its agent reports all other problems. */
+  /** Checks that this Sealift version supports the store's data format. Ignores other store errors, which the agent will report. */
   public static void requireCurrentFormat(Path store) throws IOException {
     try (StoreLocation location = RegionAgentSettings.storeLocation(store, Optional.empty())) {
       StoreIdentityFile.requireCurrentFormat(location);
@@ -146,7 +146,7 @@ public final class StoreAndKeySettings {
   }
 
   /**
-   * Checks that a change of the bucket settings does not leave the region's store behind.
+   * Checks that changed bucket settings still point to the region's existing store.
    *
    * @throws IOException if the new location does not contain the store of the old one
    */

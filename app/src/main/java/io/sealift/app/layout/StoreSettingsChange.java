@@ -15,13 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * New {@code s3.*} and {@code keys.*} settings of a region, before they are saved. A command that
- * names a bucket also takes the AWS variables of its environment, because services, backups and
- * later starts do not have them.
- *
- * @param settings the saved ones with the changes
- * @param credentials the text of a new credentials file
- * @param variables the names of the variables that were taken
+ * New {@code s3.*} and {@code keys.*} settings of a region, before they are saved. If a command configures a bucket, its AWS environment variables are saved too, because services and later commands run without them.
+ * @param settings the saved settings with the changes applied
+ * @param credentials the content of a new credentials file
+ * @param variables the names of the environment variables to be saved
  */
 public record StoreSettingsChange(
     Map<String, String> settings, Optional<String> credentials, List<String> variables) {
@@ -38,8 +35,7 @@ public record StoreSettingsChange(
   }
 
   /**
-   * Merges the settings. Given settings win over the environment, and both over the saved ones.
-   * Temporary credentials are not taken.
+   * Merges the settings in this order of precedence: {@code given}, the environment, {@code saved}. Ignores temporary AWS credentials.
    *
    * @param saved the saved settings, with the given ones already applied
    * @throws ConfigException if the merged settings are invalid, or {@code s3.*} lacks a bucket
@@ -93,7 +89,7 @@ public record StoreSettingsChange(
     return new StoreSettingsChange(all, credentials, taken.stream().sorted().toList());
   }
 
-  /** Whether the region has a bucket, but the AWS SDK must find the credentials by itself. */
+  /** Whether a bucket is configured without credentials, so that the AWS SDK must use its default credentials lookup. */
   public boolean lacksCredentials() {
     return settings.containsKey(StoreAndKeySettings.URL)
         && !settings.containsKey(StoreAndKeySettings.CREDENTIALS);
@@ -135,7 +131,7 @@ public record StoreSettingsChange(
         "Saved %s in private files in %s.".formatted(String.join(", ", variables), directory));
   }
 
-  /** Leaves out the credentials. */
+  /** Returns a description that omits the credentials. */
   @Override
   public String toString() {
     return settings.toString();

@@ -19,14 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Starts roles with systemd. Without it, tells the user how to start them. */
+/** Starts roles as systemd services. On a machine without systemd, prints the commands to start them by hand. */
 public record SystemdServices(MachineLayout layout) {
   private static final Path RUNNING = Path.of("/run/systemd/system");
   private static final Path UNITS = Path.of("/usr/lib/systemd/system");
   private static final Path OVERRIDES = Path.of("/etc/systemd/system");
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  /** Asks whether a role works. An {@link IOException} means: not yet. */
+  /** A readiness probe for a role. An {@link IOException} counts as not ready yet. */
   @FunctionalInterface
   public interface Readiness {
     boolean isReady() throws IOException, InterruptedException;
@@ -51,7 +51,7 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   /**
-   * Returns when the roles have stopped. Does nothing without systemd.
+   * Stops the roles' services, and waits until they have ended. Does nothing without systemd.
    *
    * @throws CommandFailure with {@code FAILED} if systemctl fails
    */
@@ -159,12 +159,11 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   /**
-   * Writes a systemd drop-in for the role's unit, which can otherwise write only below the
-   * package's directory.
+   * Writes a systemd drop-in that lets the role's service write to its configured directories. By default, the service can write only below the Debian package's directory.
    */
   void allowDirectories(SettingsFile settings, Path overrides) throws IOException {
     List<String> needed = quoted("", settings.directories());
-    // The prefix "-" lets the coordinator start although its backup drive is not mounted.
+    // The prefix "-" lets the coordinator start even if its backup drive is not mounted.
     List<String> writable =
         Stream.concat(
                 needed.stream(), quoted("-", settings.backupDirectory().stream().toList()).stream())
@@ -182,7 +181,7 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   private List<String> quoted(String prefix, List<Path> directories) throws IOException {
-    // The settings may come from a backup, and a line break would add a command to the unit.
+    // Reject line breaks in paths, which could inject commands from a backup into the unit file.
     for (Path directory : directories) {
       if (!TextSanitizer.isPrintable(directory.toString())) {
         throw new IOException(

@@ -61,7 +61,7 @@ public record TrialClusterLayout(Path root) {
     return Directories.list(sites()).stream().filter(site -> !site.endsWith("lost+found")).toList();
   }
 
-  /** Whether a site has settings or a store. A store may be mounted before the first start. */
+  /** Whether any site has settings or a store. A store can exist without settings if it was mounted before the first start. */
   public boolean hasSites() throws IOException {
     return directories().stream()
         .flatMap(site -> Stream.of(site.resolve("store"), Role.AGENT.fileIn(site)))
@@ -91,7 +91,7 @@ public record TrialClusterLayout(Path root) {
   /**
    * Checks the data format of each site.
    *
-   * @throws IOException if this release cannot read a site's format
+   * @throws IOException if this Sealift version cannot read a site's format
    */
   public void requireCurrentFormat() throws IOException {
     for (Path site : directories()) {

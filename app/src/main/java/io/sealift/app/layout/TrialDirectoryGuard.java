@@ -25,8 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether a command may use the directory of a trial cluster, and locks it. The directory
- * names keys, programs and addresses, so files that a stranger has planted must never be used.
+ * Decides whether a command may use the directory of a trial cluster, and locks it. The directory's settings control which keys, programs and servers Sealift uses, so files planted by an attacker must never be trusted.
  */
 public record TrialDirectoryGuard(TrialClusterLayout trial) {
   private static final String LOCK = "lock";
@@ -54,8 +53,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Whether the directory belongs to another user. The owner that this user's new files get does
-   * not count as another user, because file systems such as NFS can remap owners.
+   * Whether the directory belongs to another user. File systems such as NFS can remap owners, so the owner of a newly created file also counts as the current user.
    */
   private static boolean isForeign(Path directory) throws IOException {
     Path parent = Directories.of(directory);
@@ -64,7 +62,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Refuses unwritable files of root, which a killed backup or restore may have left. Kafka's own
+   * Fails if the file is not writable. A killed backup or restore can leave files that are owned by root. Kafka's own
    * error would not name the file.
    */
   private static void requireWritable(Path file) throws IOException {
@@ -134,10 +132,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Returns the path of the file in the user's configuration that exists if the user trusts this
-   * trial directory. Its name is a hash of the directory's location and random marker file. If the
-   * directory is a symbolic link, the link's location counts, so that a planted link to one of the
-   * user's clusters is not trusted.
+   * Returns the path of the receipt: a file in the user's configuration directory that marks this trial directory as trusted. The file name is a hash of the directory's path and of its random marker file. If the directory is a symbolic link, the link's own path is hashed, so an attacker's link to a trusted cluster is not trusted.
    */
   private Optional<Path> receipt(Map<String, String> environment) throws IOException {
     Path mark = trial.root().resolve(MARK);
@@ -152,9 +147,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Whether the tree contains only stores, which are harmless. They are mounted before the first
-   * start or a restore, and contain no address and no usable key. They must contain no link,
-   * because an agent writes and deletes there.
+   * Whether the file tree contains nothing but region stores, which may be mounted before the first start. Stores are safe to trust, because they hold no addresses or usable keys. Returns false for symbolic links, which could redirect an agent's writes and deletions.
    */
   private boolean hasOnlyStores(Path file) throws IOException {
     String name = trial.root().relativize(file).toString();
@@ -246,7 +239,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
         return Optional.of(channel);
       }
     } catch (OverlappingFileLockException e) {
-      // The cluster runs in this process.
+      // A cluster in this same process already holds the lock.
     }
     channel.close();
     return Optional.empty();

@@ -40,7 +40,7 @@ record CertificateRestorer(Path directory) {
   private static final Duration UNTIL_RENEWAL = Duration.ofDays(1);
 
   /**
-   * Returns the names of the directories that a backup has, such as {@code ca} and {@code agent}.
+   * Returns the names of the certificate directories in a backup, such as {@code ca} and {@code agent}.
    */
   static List<String> rolesIn(BackupContents saved) {
     return saved.files().keySet().stream()
@@ -61,9 +61,8 @@ record CertificateRestorer(Path directory) {
 
   /**
    * Writes the missing files, and renews expired certificates. Returns the number of restored
-   * files. An authority that a newer backup has replaced does not come back: it may be stolen.
-   *
-   * @throws IOException also if files are missing, and the newest backup cannot be read
+   * files. Never restores a certificate authority that has been replaced according to a newer backup, because its key may have been stolen.
+ * @throws IOException if, for example, files are missing and the newest backup is unreadable
    */
   int restore(String part, RestoreContext run) throws IOException {
     BackupContents saved = withNewestAuthorities(part, run);
@@ -86,7 +85,7 @@ record CertificateRestorer(Path directory) {
         restored++;
       }
     }
-    // Surviving certificates may have expired too, and the journal's restore needs them for Kafka.
+    // Also renew expired certificates that were still on disk: restoring the journal needs them.
     if (present.hasAuthority()) {
       present.renewAll();
     }
@@ -146,7 +145,7 @@ record CertificateRestorer(Path directory) {
     return saved;
   }
 
-  /** Collects the authorities that any role trusts, because a site has no authority directory. */
+  /** Collects the CA certificates from every role's trust file in the backup. This also works for sites that have no certificate authority directory. */
   private static Set<X509Certificate> trustedIn(BackupContents saved) throws IOException {
     Set<X509Certificate> trusted = new HashSet<>();
     for (String name : saved.files().keySet()) {

@@ -50,7 +50,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
     OpenedBackup backup = run.chosen();
     BackupContents contents = backup.part(NAME);
-    // A damaged file must end the restore before Kafka's data is set aside.
+    // Read the input files first, so that a damaged one fails before Kafka's data is touched.
     Generation seen = seen();
     JournalRestore records = new JournalRestore(backup.file().toString(), backup::journal);
     try (RestoreKafkaConnector.Connection connection = kafka.open(run.replaceJournal())) {
@@ -74,8 +74,8 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
         throw CommandFailure.refused(
             "a coordinator is running: stop all coordinators, and run this command again");
       }
-      // Recreate the topic, unless it is new and empty. If the very topic that was backed up reads
-      // as empty, its log file is truncated and accepts no records.
+      // Recreate the topic, unless it is new and empty. An empty topic with the same id as in the
+// backup is not new: its log file was truncated, and accepts no records.
       if (!isEmpty || savedExtent(contents).topicId().equals(extent.orElseThrow().topicId())) {
         recreate(journal, records.summary());
       }
@@ -85,8 +85,8 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
       // journal.
       JournalHighWaterMark.open(files.journalMark())
           .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
-      // Save the administrator's new access key before the journal: once the journal is complete, a
-      // repeated restore creates no key.
+      // Save the administrator's new access key before writing the journal. Otherwise a crash could
+// lose the key, because a rerun skips a journal that is already restored.
       Account.StoredAccessKey key = newAdministratorKey();
       try {
         records.writeTo(journal, seen(), key, run.now());
@@ -108,8 +108,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Recreates the topics. Configured regions get access at once, added regions after the restore is
-   * confirmed, and removed regions never.
+   * Recreates the Kafka topics, and gives the regions in the settings access to them. Regions from {@code region add} get access only after the restore is confirmed. Removed regions get no access.
    */
   private void recreate(JournalTopicClient journal, JournalSummary saved)
       throws IOException, InterruptedException {
@@ -127,8 +126,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Whether the journal in Kafka is at least as new as the backup, and as the last generation that
-   * this coordinator has seen.
+   * Whether the journal in Kafka is up to date: it is not older than the backup, and has reached the last generation that this coordinator has seen.
    */
   private boolean isWhole(
       JournalTopicClient.OffsetRange extent,
@@ -171,8 +169,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Returns the contents of a backup with a {@code secrets.key} that decrypts the journal's
-   * secrets. Tries the newest backup, then the one that the user chose.
+   * Finds a backup whose {@code secrets.key} can decrypt the journal's secrets, and returns its journal part. Tries the newest backup first, then the backup that the user chose.
    */
   private BackupContents fitting(JournalSummary journal, RestoreContext run)
       throws IOException, CommandFailure {
@@ -270,9 +267,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Restores the public recovery key and the backups of the key rings. Keeps this machine's
-   * recovery key if it has replaced the backup's key, which may be stolen. Also keeps an unrelated
-   * recovery key, unless the journal is replaced.
+   * Restores the public recovery key and the backups of the key rings. <p>This machine's existing recovery key is kept in two cases. Either it is a successor of the backup's key, which may have been stolen. Or the two keys are unrelated, and {@code replacesJournal} is false.
    */
   private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
     PublicRecoveryKeyFile saved = run.chosen().recovery();

@@ -32,10 +32,8 @@ import java.util.stream.Collectors;
 /**
  * The roles that run on this machine.
  *
- * @param sites the package's site, the site in a directory, or the sites of a trial. Their settings
- *     locate the other parts, so they are restored first
- * @param files the configuration files that the user has named. Without sites and files, the
- *     environment has the settings, as in a container
+ * @param sites the sites on this machine: one for a normal installation, several for a trial cluster. They are restored first, because their settings say where the other parts belong
+ * @param files the configuration files that the user has named. If both lists are empty, the settings come from environment variables, as in a container
  */
 record LocalInstallation(
     List<SettingsRestorer> sites,
@@ -56,7 +54,7 @@ record LocalInstallation(
   }
 
   /**
-   * Makes this thread, and the broker that it may start, act as the user of the package's services.
+   * Makes this thread, and the broker that it may start, act as the Unix user that runs the Debian package's services.
    */
   ActingUser.Scope actAsServices() throws IOException {
     if (!isPackage()) {
@@ -149,8 +147,8 @@ record LocalInstallation(
   /**
    * Returns the shell commands that the user should run after a restore.
    *
-   * @param program how the user calls this program
-   * @param confirm whether the journal is a restored one
+   * @param program the name or path by which the user runs {@code sealift}
+ * @param confirm whether the journal was restored, so that the user must confirm the restore
    */
   List<String> nextSteps(String program, boolean confirm) throws IOException, CommandFailure {
     String directory =

@@ -140,7 +140,7 @@ public final class RestoreCommand extends Subcommand {
         site.restore(run);
       } else if (Role.configuredIn(site.directory()).isEmpty()) {
 
-        // The other regions can come back without this one.
+        // Record the failure and continue, because the other regions can still be restored.
         run.report()
             .failed(site.name(), ExitCode.NOT_FOUND, "the backup does not have these settings");
       }
@@ -153,8 +153,7 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /**
-   * Returns the installation of a trial cluster, including the sites that are in the backup but no
-   * longer on disk. A region that was removed before the backup does not come back.
+   * Describes a trial cluster's installation, including sites that now exist only in the backup. Omits regions that were removed before the backup was made.
    */
   private LocalInstallation withSavedSites(
       TrialClusterLayout trial, KafkaAdminOptions kafka, RestoreContext run)
@@ -177,7 +176,7 @@ public final class RestoreCommand extends Subcommand {
 
   /**
    * Refuses a backup of another cluster. Its sites would not work in this trial cluster, and a
-   * second head office would prevent the start.
+   * second head office would keep the cluster from starting.
    */
   private void requireSameCluster(
       TrialClusterLayout trial, Set<RegionId> regions, RestoreContext run)

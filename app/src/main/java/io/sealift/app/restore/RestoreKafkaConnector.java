@@ -37,7 +37,7 @@ record RestoreKafkaConnector(
     }
   }
 
-  /** Connects to Kafka. With {@code replace}, a stopped broker's files are set aside first. */
+  /** Connects to Kafka. If {@code replace} is set and the local broker is stopped, first renames its data directory, so that the broker starts empty. */
   Connection open(boolean replace) throws IOException, CommandFailure {
 
     KafkaSettings settings = options.applyTo(coordinator, broker.map(BrokerConfig::certificate));
@@ -54,7 +54,7 @@ record RestoreKafkaConnector(
     return new Connection(settings, () -> {});
   }
 
-  /** Checks that the configured host reaches the broker that this process has just started. */
+  /** Checks that the newly started broker is reachable at its configured address. */
   private static Connection reachable(Connection own) throws IOException {
     String servers = own.settings().bootstrapServers();
     try {

@@ -44,9 +44,7 @@ final class RestoreOptions implements CommandHintFormatter.SiteOption {
   @Mixin private KafkaAdminOptions kafka = new KafkaAdminOptions();
 
   /**
-   * Finds how Sealift runs here: by the options, the environment, the working directory, and the
-   * package's settings, in this order. The saved login does not count: each {@code sealift up}
-   * changes it, so this could overwrite another cluster.
+   * Locates the installation to restore. Tries the options, the environment, the working directory, and the Debian package's settings, in this order. Ignores the saved login, which may point to another cluster after any {@code sealift up}.
    *
    * @param hasSiteBackup whether a restore can bring back the settings of an installed site
    */

@@ -19,7 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Restores the settings and certificates of a machine's roles, and its authority if it had one. */
+/** Restores the settings and certificates of a machine's roles, including the certificate authority if the machine had one. */
 record SettingsRestorer(MachineLayout layout, String name) implements BackupPartRestorer {
   static SettingsRestorer of(TrialClusterLayout trial, RegionId region) {
     return new SettingsRestorer(trial.site(region), BackedUpSiteFiles.OF_TRIAL + region);
@@ -53,9 +53,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
   }
 
   /**
-   * Refuses to restore the head office's files onto a machine that is set up as another site,
-   * because they include the authority's private key. The check passes if no file would be added,
-   * as on a reinstalled head office.
+   * Fails if this machine is set up as a site other than the head office, because the backup contains the certificate authority's private key. The check passes if the restore would add no file, for example on a reinstalled head office.
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 
-/** {@code coordinator}: one coordinator against an external Kafka. */
+/** {@code coordinator}: runs one coordinator that connects to an external Kafka. */
 @Command(
     name = "coordinator",
     description = {"Run a coordinator.", "Its settings come from a file and the environment."})

@@ -105,9 +105,8 @@ public record KeyRingRestorer(
   }
 
   /**
-   * Whether there is a ring with this id.
-   *
-   * @throws IOException if a ring does not open, or its bucket does not answer
+   * Whether the region's key ring exists and has the given id.
+ * @throws IOException if the key ring cannot be decrypted, or its bucket is unreachable
    */
   public boolean hasRing(String ringId) throws IOException {
     return ring().filter(ring -> ring.ringId().value().equals(ringId)).isPresent();
@@ -133,8 +132,7 @@ public record KeyRingRestorer(
   }
 
   /**
-   * Returns the id of the cluster that owns the store. The set is empty if the store names none, is
-   * damaged or hangs, so that such a store cannot block the restore of the keys.
+   * Returns the id of the cluster that owns the store. Returns an empty set if the store has no cluster id, is damaged, or does not respond. A broken store therefore cannot block the restore of the keys.
    */
   public Set<String> cluster() throws IOException, InterruptedException {
     FutureTask<Optional<ClusterId>> read =
@@ -153,8 +151,7 @@ public record KeyRingRestorer(
   }
 
   /**
-   * Merges the keys of the chosen and the newest backup into the ring, because the store may
-   * contain images that are newer than the chosen backup.
+   * Merges the keys from the chosen backup into the key ring. Also merges those from the newest backup, because newer images in the store may need them.
    */
   @Override
   public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
@@ -189,7 +186,7 @@ public record KeyRingRestorer(
 
   /**
    * Merges the backed-up key ring that {@code sealift join} has received into the local one.
-   * Retires its key versions, so that new data is encrypted under new ones.
+   * Retires the received key versions, so that new data is encrypted with fresh key versions.
    *
    * @throws CommandFailure with {@code REFUSED} if the rings cannot be merged
    * @throws IOException if the ring belongs to another region
@@ -202,8 +199,7 @@ public record KeyRingRestorer(
   /**
    * Merges backed-up rings into the region's key ring, and returns whether it has changed.
    *
-   * @param rings the newest first, because it knows which keys were destroyed. The last one decides
-   *     which ring is restored
+   * @param rings the backups, newest first, so that an older backup cannot bring back destroyed keys. The last element identifies the key ring to restore
    */
   private boolean merge(
       List<BackupContents> rings, boolean retiresVersions, Consumer<String> changes)

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code region-agent}: one agent against an external Kafka. */
+/** {@code region-agent}: runs one agent that connects to an external Kafka. */
 @Command(
     name = "region-agent",
     description = {

@@ -52,7 +52,7 @@ public final class HostOptionParser {
   }
 
   /**
-   * Checks a host of the named role, and returns it in the form that certificates have.
+   * Validates a host name or IP address for the role {@code name}, and normalizes it to the form used in certificates.
    *
    * @throws CommandFailure with {@code USAGE} if the text is neither a host name nor an address
    */
@@ -63,7 +63,7 @@ public final class HostOptionParser {
     }
     if (LONG_ADDRESS.matcher(host).matches()) {
       try {
-        // Normalizes the IPv6 literal as certificates have it. This causes no DNS lookup.
+        // Normalizes the IPv6 literal to the form used in certificates, without a DNS lookup.
         return InetAddress.getByName(host).getHostAddress();
       } catch (UnknownHostException e) {
         throw notAHost(host, name);

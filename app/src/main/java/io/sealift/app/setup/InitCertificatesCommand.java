@@ -134,7 +134,7 @@ public final class InitCertificatesCommand extends Subcommand {
     return names;
   }
 
-  /** Without {@code --host}, a new certificate keeps the names of the one that it replaces. */
+  /** Returns the host names for a role's new certificate: those from {@code --host}, or else those of its existing certificate. */
   private static Set<String> hostsOf(
       CertificateDirectory certificates, String name, Map<String, Set<String>> given)
       throws IOException {

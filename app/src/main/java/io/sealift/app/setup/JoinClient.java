@@ -31,8 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Calls the coordinator's API for a machine that joins the cluster. The token goes only to a server
- * with a certificate of the authority that the token pins.
+ * Calls the coordinator's API for a machine that joins the cluster. The join token pins a certificate authority, and is sent only to a server that this authority has certified.
  *
  * @param authorities the certificate authorities that the cluster trusts
  * @param key this machine's key; only its public half is sent
@@ -47,7 +46,7 @@ record JoinClient(
     Optional<SiteApi.JoiningLogin> login) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Fetches the server's authority, and refuses one that the token does not name. */
+  /** Connects to the coordinator, and checks that its CA certificate is the one pinned in the join token. */
   static JoinClient connect(
       URI url, JoinToken token, TlsCertificate key, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
@@ -68,7 +67,8 @@ record JoinClient(
   }
 
   /**
-   * Asks a server with a certificate of these authorities for Kafka's address and the recovery key.
+   * Fetches Kafka's address and the public recovery key from the coordinator.
+ * @param trusted the CA certificates for verifying the coordinator
    */
   static SiteApi.AuthorityJson clusterAt(
       URI url, List<X509Certificate> trusted, Map<String, String> environment)
@@ -131,7 +131,8 @@ record JoinClient(
     return server.call(SiteApi.GET_AUTHORITY).recoveryKeys();
   }
 
-  /** Redeems the token, and decrypts the key ring that the server keeps for this machine. */
+  /** Redeems the join token, and decrypts the key ring in the response.
+ * @param lineKey the one-time key from the {@code sealift join} command line */
   BackupContents keyRing(RecoveryKey lineKey)
       throws IOException, InterruptedException, CommandFailure {
     SiteApi.JoinedJson joined = server.call(SiteApi.JOIN, request());

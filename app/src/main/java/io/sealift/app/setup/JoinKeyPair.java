@@ -14,10 +14,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The key that this machine creates for one token. It is saved before the token is used, so that an
+ * The key pair that this machine generates to redeem a join token. It is saved before the token is used, so that an
  * interrupted join can be repeated.
  *
- * @param key with a self-signed certificate, which names the token by its SHA-256
+ * @param key the private key, with a self-signed certificate that contains the token's SHA-256 hash
  */
 record JoinKeyPair(RoleCertificate role, TlsCertificate key) {
   private static final String FILE = "join.pem";
@@ -35,14 +35,14 @@ record JoinKeyPair(RoleCertificate role, TlsCertificate key) {
             : CertificateAuthority.selfSigned(token.id(), Instant.now(), Duration.ZERO));
   }
 
-  /** Whether an earlier run has got a certificate for this key, which is still valid. */
+  /** Whether this key already has a valid certificate from an earlier run. */
   boolean hasCertificate() throws IOException {
     return role.isPresent()
         && role.read().getPublicKey().equals(key.certificate().getPublicKey())
         && role.expiresAt().isAfter(Instant.now());
   }
 
-  /** Uses the token, and writes the certificate. */
+  /** Redeems the join token for the agent's certificate, and saves the certificate. */
   void certify(JoinClient client) throws IOException, InterruptedException {
     Directories.create(role.directory());
     AtomicFile.writePrivate(

@@ -12,9 +12,8 @@ import java.util.Optional;
 /**
  * Pins the cluster's recovery key at a joining site.
  *
- * @param offered the public recovery keys that the coordinator sent; empty if it has none yet. The
- *     agent then pins the first one
- * @param force whether the user allows a key that the pinned one has not signed
+ * @param offered the public recovery keys that the coordinator sent; if empty, the agent later pins the first key that it receives
+ * @param force whether to accept a key that is not signed by the currently pinned key
  */
 record RecoveryKeyPinning(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered, boolean force) {
   static RecoveryKeyPinning of(SettingsFile agent, Optional<RecoveryKeys> offered, boolean force)
@@ -24,8 +23,7 @@ record RecoveryKeyPinning(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered,
   }
 
   /**
-   * Refuses a recovery key that is neither the pinned key nor its signed successor, because its
-   * owner would get this site's key ring. Changes nothing.
+   * Checks that the server offers the pinned recovery key, or a signed successor of it. Accepting any other key would let that key's owner decrypt this site's key ring. Changes nothing.
    */
   RecoveryKeyPinning checked() throws IOException, CommandFailure {
     if (!force && offered.isPresent() && !pin.admits(offered.get())) {

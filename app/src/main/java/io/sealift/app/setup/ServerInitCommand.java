@@ -169,7 +169,7 @@ public final class ServerInitCommand extends Subcommand {
     if (newAuthority) {
       printout.line("The authority is new. Join each other site again, with --force.");
     }
-    // Create the recovery key last, so that no failure can prevent its only printout.
+    // Create the recovery key last: it is shown only once, so a later failure would lose it.
     Optional<String> recoveryKey;
     try (ActingUser.Scope owner = server.layout().actAsServices()) {
       recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);

@@ -40,8 +40,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings and certificates of a cluster's first site, while {@code server init} or {@code up}
- * changes them. Roles that are set up keep their settings. Confined to one thread.
+ * Creates or updates the settings and certificates of a cluster's first site, for {@code server init} and {@code up}. Roles that are already configured keep their settings. Confined to one thread.
  */
 public record ServerSetup(
     MachineLayout layout,
@@ -52,7 +51,7 @@ public record ServerSetup(
   public static final String API_PORT = "coordinator.port";
   public static final String REGIONS = "regions";
 
-  /** Reads the site's settings, and fills in those of new roles. Saves nothing. */
+  /** Reads the site's settings, and generates initial settings for roles that are not set up yet. Saves nothing. */
   public static ServerSetup of(MachineLayout layout, String host, RegionId region)
       throws IOException {
     SettingsFile kafka = new SettingsFile(Role.KAFKA, layout);
@@ -78,7 +77,7 @@ public record ServerSetup(
   }
 
   /**
-   * Applies the settings, and the addresses that follow from their ports. Saves nothing.
+   * Applies the given overrides, and updates the addresses that are derived from port settings. Saves nothing.
    *
    * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting
    */
@@ -94,8 +93,9 @@ public record ServerSetup(
 
   /**
    * Points this machine's roles to the broker's local port, because the machine may be unable to
-   * reach its own public name.
-   */
+   * reach its own public name. 
+ * @param tellsSites whether to record the broker's public address for joining sites
+ */
   private void keepKafkaLocal(boolean tellsSites) throws IOException {
     if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
       if (Loopback.isLoopback(host)) {
@@ -159,7 +159,7 @@ public record ServerSetup(
     requireAuthority();
     // Test the new address, unless the broker is bound to 127.0.0.1 and so cannot answer there yet.
     boolean isSilent = !old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers();
-    // Refuse only loopback hosts. Others may belong to a router without hairpin NAT.
+    // Fail only for a loopback host. Any other host may still work from outside (no hairpin NAT).
     if (isSilent && Loopback.isLoopback(host)) {
       throw CommandFailure.refused(
           "--host: %s does not lead to this server's Kafka; check the name and the firewall"
@@ -178,7 +178,7 @@ public record ServerSetup(
       agent.set(SettingsFile.HOST, host);
     }
     kafka.set(BrokerConfig.HOST.name(), host);
-    // Save the broker's file last: while it has the old host, a rerun repeats the whole change.
+    // Save the broker's settings last, so that a rerun after a crash redoes the host change.
     for (SettingsFile role : List.of(agent, coordinator, kafka)) {
       role.save();
     }
@@ -201,7 +201,7 @@ public record ServerSetup(
     }
   }
 
-  /** Replaces the old host in a setting. The address of another machine, such as a proxy, stays. */
+  /** Replaces the host name {@code old} with the new one in the named setting. Leaves other hosts, such as a proxy, unchanged. */
   private void replaceHost(SettingsFile file, String name, String old) throws IOException {
     String pattern = "(^|//)" + Pattern.quote(Endpoint.inUrl(old)) + "(?=:|$)";
     if (!file.get(name).isEmpty() && !file.get(name).equals(localBroker())) {
@@ -244,10 +244,8 @@ public record ServerSetup(
   }
 
   /**
-   * Generates a recovery key, and saves only its public half. The caller must show it at once.
-   *
-   * @param replace whether to give up a present key. Otherwise the result is empty if this machine
-   *     has ever had one, because its sites would refuse a new one
+   * Generates a recovery key, and saves only its public half. The caller must show the returned key to the user at once.
+ * @param replace whether to replace an existing key. If false, and this machine has ever had a recovery key, returns empty, because the sites would refuse a new key
    */
   public Optional<RecoveryKey> createRecoveryKey(boolean replace) throws IOException {
     PinnedRecoveryKey pin = PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING)));
@@ -271,7 +269,7 @@ public record ServerSetup(
   }
 
   /**
-   * Refuses a site whose authority is lost: a new one would lock all other sites out.
+   * Checks that a configured site still has its certificate authority. Generating a new authority would lock out all other sites.
    *
    * @throws CommandFailure with {@code REFUSED} if the site has settings but no authority
    */
@@ -322,8 +320,7 @@ public record ServerSetup(
   }
 
   /**
-   * Gives the agent of a site on this machine the certificate that {@code join} would fetch. Keeps
-   * one that fits, and renews it if it is due.
+   * Issues the agent certificate for a site on this machine, without going through {@code join}. A matching existing certificate is kept, and renewed when due.
    *
    * @param principal the region's user in Kafka
    */

@@ -35,11 +35,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * The login that {@code join} saves for its user. Nothing of it is in the site's directories,
- * because the agent can read and change those.
- *
- * @param authorities the user's own copy of the cluster's certificates. Its name identifies the
- *     site, so it also shows which saved login came from a join
+ * Stores the login that {@code join} creates for the user. Its files are kept outside the site's directories, so that the agent cannot read or change them.
+ * @param authorities the user's copy of the cluster's CA certificates. The file name is specific to the site, so a saved login that refers to this file is known to come from {@code join}
  */
 record SiteLoginStore(
     Map<String, String> environment, String region, Path authorities, Consumer<String> lines) {
@@ -70,7 +67,7 @@ record SiteLoginStore(
         lines);
   }
 
-  /** Saves a new secret before the token is used, so that an interrupted join can be repeated. */
+  /** Generates the secret for the user's new access key. Saves it before the join token is redeemed, so that an interrupted join can be repeated. */
   SiteApi.JoiningLogin prepare(JoinToken token) throws IOException, CommandFailure {
     Optional<String> earlier = saved().map(AccessKey::id);
     String start = token.id() + " ";
@@ -82,7 +79,7 @@ record SiteLoginStore(
   }
 
   /**
-   * Saves the login, and leaves all others as they are.
+   * Saves this site's login, without changing the user's other saved logins.
    *
    * @param granted the access key, with the id from the coordinator and the secret from {@link
    *     #prepare}
@@ -104,7 +101,7 @@ record SiteLoginStore(
     return settings;
   }
 
-  /** Gives the login the server's new address, if this user has one. */
+  /** Updates the server address in the saved login. Does nothing if this user has no login for the site. */
   void move(URI server) throws IOException, CommandFailure {
     Optional<AccessKey> key = saved();
     if (key.isPresent()) {
@@ -156,8 +153,7 @@ record SiteLoginStore(
   }
 
   /**
-   * Returns the name under which the login is saved: the region's name, plus a number if it is
-   * taken.
+   * Returns the name under which the login is saved: the region's name, with a numeric suffix if that name is taken.
    */
   String context() throws CommandFailure {
     Map<String, Map<String, String>> all = SavedContexts.of(environment).all();

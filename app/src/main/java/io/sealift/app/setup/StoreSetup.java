@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 /** Checks and saves the S3 and Vault settings of this machine's agent during set-up. */
 public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettingsChange change) {
   /**
-   * Adds the AWS variables of the environment to the agent's settings, which have the options
-   * already. Saves nothing.
+   * Merges the AWS environment variables into the agent's settings. The caller must already have applied {@code options} to {@code agent}. Saves nothing.
    *
    * @throws CommandFailure with {@code USAGE} if the settings are invalid, or the service could not
    *     use the credentials
@@ -70,10 +69,9 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
   }
 
   /**
-   * Tests the bucket and Vault for this many agents, and then runs the command's own checks.
+   * Checks that the S3 bucket and Vault work and support the given number of agents. Then runs the additional checks in {@code more}.
    *
-   * @throws IOException if a server is unusable, or the change would leave the region's store
-   *     behind
+   * @throws IOException if a server is unusable, or the new location does not contain the region's existing store
    * @throws CommandFailure with {@code USAGE} if the settings are invalid
    */
   public <T> T check(int agents, StoreSettingsChange.SettingsCheck<T, CommandFailure> more)
@@ -100,7 +98,7 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
     }
   }
 
-  /** Writes the credentials, and tells the user where the agent gets them. */
+  /** Saves any new S3 credentials, and tells the user where the agent will read its credentials from. */
   public void save(Consumer<String> notices) throws IOException {
     if (change.credentials().isPresent()) {
       layout.writeSettings(layout.s3Credentials(), change.credentials().get());

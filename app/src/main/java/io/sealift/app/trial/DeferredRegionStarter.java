@@ -35,10 +35,9 @@ final class DeferredRegionStarter implements AutoCloseable {
   record RegionStart(RegionId region, StoreAndKeySettings settings, List<Runnable> agents) {}
 
   /**
-   * Creates an empty set of waiting regions.
-   *
-   * @param notices receives a line when a wait begins, ends, or gets another reason
-   * @param failures receives a region and the reason if waiting does not help
+   * Creates a starter with no regions waiting yet.
+ * @param notices receives a message when a region starts or stops waiting, or its reason changes
+ * @param failures receives the region and the error message when a start fails permanently
    */
   DeferredRegionStarter(Consumer<String> notices, BiConsumer<RegionId, String> failures) {
     this.notices = notices;
@@ -83,7 +82,7 @@ final class DeferredRegionStarter implements AutoCloseable {
   }
 
   /**
-   * Describes a failure of the region's S3 server or Vault, which a retry may overcome.
+   * Tests the region's S3 server and Vault, and returns the error message if one fails. Such a failure is worth retrying.
    *
    * @throws IOException if the settings do not allow the region's number of agents
    */
@@ -133,7 +132,7 @@ final class DeferredRegionStarter implements AutoCloseable {
     }
   }
 
-  /** Interrupts all waits and starts, and gives them ten seconds to end. */
+  /** Interrupts the background threads, and waits up to ten seconds for them to end. */
   @Override
   public void close() {
     threads.shutdownNow();

@@ -71,7 +71,8 @@ public final class DemoCommand extends Subcommand {
   @Option(names = "--keep", description = "Keep the cluster running, and show how to use it.")
   private boolean keep;
 
-  /** Creates a demonstration that runs these client commands in a given environment. */
+  /** Creates the command.
+ * @param commands builds the client command tree for a given set of environment variables */
   public DemoCommand(Function<Map<String, String>, CommandLine> commands) {
     this.commands = commands;
   }
@@ -81,7 +82,7 @@ public final class DemoCommand extends Subcommand {
     PrintWriter story = printout.asJson() ? err() : spec().commandLine().getOut();
     Path root;
     Optional<TrialCluster> kept;
-    // Inspect the user's image first, because it may be refused and a cluster starts slowly.
+    // Validate the user's image first, to fail before the slow cluster startup.
     try (ImportSourceDisks own = ownImage()) {
       root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
       kept = demonstrate(root, own.files(), story);

@@ -21,8 +21,7 @@ final class DemoImage {
   private DemoImage() {}
 
   /**
-   * Writes the image: of ten chunks of 1 MiB about four are random, two are text, and four are
-   * holes.
+   * Writes the demo image in chunks of 1 MiB: about 40% random data, 20% text and 40% holes.
    */
   static void write(Path file, long sizeBytes) throws IOException {
     SplittableRandom random = new SplittableRandom(SEED);
@@ -54,7 +53,7 @@ final class DemoImage {
     }
   }
 
-  /** Overwrites a fiftieth of a raw disk, at most 32 MiB, with new data. Returns how many bytes. */
+  /** Overwrites 2% of a raw disk, at most 32 MiB, with new data. Returns the number of bytes overwritten. */
   static long change(Path file) throws IOException {
     SplittableRandom random = new SplittableRandom();
     byte[] stretch = new byte[STRETCH_BYTES];

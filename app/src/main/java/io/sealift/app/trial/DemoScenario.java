@@ -33,7 +33,8 @@ final class DemoScenario {
   private final List<RawDisk> disks;
   private final List<Export> exports = new ArrayList<>();
 
-  /** Creates the demo for the disks of version 1. It changes and compares only the first disk. */
+  /** Creates the scenario.
+ * @param disks the disks of version 1; the demo changes and compares only the first */
   DemoScenario(DemoCommandRunner line, Path work, PrintWriter story, List<RawDisk> disks) {
     this.disks = List.copyOf(disks);
     this.line = line;

@@ -49,8 +49,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Runs the roles of a trial's sites in this process, from their settings files. If it is started
- * again in the same directory, it has its previous state, also after {@code kill -9}.
+ * Runs a trial cluster in this process: the broker, the coordinator and the agents. Its state is kept in one directory, and survives restarts and {@code kill -9}.
  */
 public final class TrialCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -130,8 +129,7 @@ public final class TrialCluster implements AutoCloseable {
   }
 
   /**
-   * Locks the directory and prepares the sites' settings. A new directory is locked last, so that a
-   * mistake in the options leaves no files behind.
+   * Locks the directory and prepares the sites' settings. For a new cluster, validates the options before creating the lock, so that an invalid option leaves no files behind.
    */
   private TrialSiteConfigurer lockAndPlan(Map<String, String> environment)
       throws IOException, CommandFailure {
@@ -211,7 +209,7 @@ public final class TrialCluster implements AutoCloseable {
         Optional.of(sites.server().authorities()));
   }
 
-  /** The address of the coordinator's metrics. It stays the same after a restart, if it is free. */
+  /** The address of the coordinator's metrics. A restart reuses the same port if that is still free. */
   public String metrics() {
     return "http://%s:%d/metrics".formatted(TrialSiteConfigurer.HOST, coordinator.metricsPort());
   }
@@ -279,7 +277,7 @@ public final class TrialCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the settings of a region's agent with this number, counted from 1. All agents share one
+   * Returns the settings for one of a region's agents; {@code number} starts at 1. All agents share one
    * settings file, but each has a separate id, audit file and scratch directory.
    */
   private static RegionAgentSettings agentSettings(StoreSetup site, RegionId region, int number)

@@ -13,9 +13,9 @@ import java.util.Optional;
 /**
  * The options of a trial cluster. All but the number of agents are saved for the next start.
  *
- * @param port the port without TLS; 0 for the last one if it is free, otherwise any free port
- * @param kafka the brokers of an outside Kafka
- * @param given changed settings, by region and name
+ * @param port the plain HTTP port; 0 reuses the previous run's port if possible, or else picks a free one
+ * @param kafka the bootstrap servers of an external Kafka
+ * @param given setting overrides, keyed by region and then by setting name
  */
 public record TrialClusterSettings(
     TrialClusterLayout layout,
@@ -45,7 +45,7 @@ public record TrialClusterSettings(
     }
   }
 
-  /** One agent in each region, and the defaults. */
+  /** Creates default settings, with one agent in each region. */
   public TrialClusterSettings(Path directory, List<RegionId> regions, Optional<String> kafka) {
     this(new TrialClusterLayout(directory), regions, 0, kafka, 1, Optional.empty(), Map.of());
   }

@@ -34,7 +34,7 @@ final class TrialClusterStarter {
 
   private TrialClusterStarter() {}
 
-  /** Returns the named regions, else the existing ones, else three for a new directory. */
+  /** Returns the regions to start: those in {@code named}, or else the cluster's existing regions, or else the three default regions. */
   static List<RegionId> regions(TrialClusterLayout layout, List<String> named)
       throws IOException, CommandFailure {
     List<RegionId> regions = new ArrayList<>(named.isEmpty() ? layout.regions() : List.of());
@@ -93,9 +93,8 @@ final class TrialClusterStarter {
   }
 
   /**
-   * Waits for all agents, and warns about stores with data that the cluster does not know. If
-   * {@code user} has the user's environment variables, also caches the sites' addresses for that
-   * user.
+   * Waits for all agents, and warns about stores with data that the cluster does not know. 
+ * @param user the user's environment variables; if present, the sites' addresses are also cached for that user
    */
   private static void awaitRegions(
       TrialCluster cluster,

@@ -38,8 +38,7 @@ final class TrialLoginSaver {
   }
 
   /**
-   * Saves the trial as the current context, so that commands wait for its start instead of using
-   * the previous cluster.
+   * Makes the trial cluster the current context before it is ready. Other commands then wait for it to start, instead of using the previous cluster.
    */
   void begin() {
     save(Map.of());

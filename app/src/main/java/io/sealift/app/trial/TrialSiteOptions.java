@@ -25,7 +25,7 @@ final class TrialSiteOptions {
               + " too. An empty value removes it.")
   private List<String> settings = List.of();
 
-  /** Returns the settings by region and name. */
+  /** Returns the settings from the command line, keyed by region and then by setting name. */
   Map<RegionId, Map<String, String>> given(List<RegionId> known) throws CommandFailure {
     Map<RegionId, Map<String, String>> given = new TreeMap<>();
     List<String> all = new ArrayList<>(settings);

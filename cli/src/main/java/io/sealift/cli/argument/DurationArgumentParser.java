@@ -9,7 +9,7 @@ public final class DurationArgumentParser {
   private DurationArgumentParser() {}
 
   /**
-   * Reads a time within these limits.
+   * Parses a duration between {@code leastSeconds} seconds and {@code mostDays} days.
    *
    * @throws TypeConversionException if the text is malformed or out of range
    */

@@ -23,7 +23,7 @@ public final class PathConverter implements ITypeConverter<Path> {
 
   /**
    * A converter that also accepts a path in another user's directory. To be safe from symlink
-   * attacks, the command must read it as an {@code SymlinkSafeFile}, or act as that user.
+   * attacks, the command must read the file as a {@code SymlinkSafeFile}, or act as that user.
    */
   public static final class Unrestricted implements ITypeConverter<Path> {
     @Override
@@ -31,7 +31,7 @@ public final class PathConverter implements ITypeConverter<Path> {
       if (DownloadUrl.isUrl(text.strip())) {
         throw new TypeConversionException("must be a local path, not a URL");
       }
-      // An unset variable gives an empty path, which would mean the working directory.
+      // Reject an empty path, as from an unset shell variable: it would mean the working directory.
       if (text.isBlank()) {
         throw new TypeConversionException("must not be empty");
       }

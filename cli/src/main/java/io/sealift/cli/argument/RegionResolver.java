@@ -69,8 +69,8 @@ public final class RegionResolver {
   private static Optional<String> importRegion(ApiClient client, String name)
       throws IOException, InterruptedException {
     try {
-      // Find the version's original import by taking its oldest image. A missing source region is
-      // not enough, because seeds have none either.
+      // The version's oldest image is its original import. Looking for an image without a source
+// region would not work, because later imports of the same version (seeds) match too.
       return client
           .call(
               VersionApi.LOOK_UP_IMAGE,

@@ -44,7 +44,7 @@ public record ResourceResolver(ApiClient client) {
     SNAPSHOT("snapshot", SnapshotId.PREFIX),
     KEY("key", KeyId.PREFIX),
     JOB("job", CopyJobId.PREFIX),
-    /** Only running operations are found by the beginning of their id. */
+    /** An operation. An id prefix matches only running operations; finished ones need the full id. */
     OPERATION("operation", CopyJobId.PREFIX);
 
     private static final int RANDOM_CHARACTERS = 20;
@@ -76,14 +76,14 @@ public record ResourceResolver(ApiClient client) {
           && (!hasNames() || text.length() >= prefix.length() + LEAST_RANDOM_CHARACTERS);
     }
 
-    /** Whether the text is as long as an id, and has its form. */
+    /** Whether the text is a complete id, as opposed to an id prefix or a name. */
     public boolean isWholeId(String text) {
       return hasIdForm(text) && text.length() == prefix.length() + RANDOM_CHARACTERS;
     }
   }
 
   /**
-   * Resolves a name or an id prefix to an id. A full id without a region needs no request.
+   * Resolves a name or an id prefix to an id. A complete id is returned without asking the coordinator, unless a region is given.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
    *     do
@@ -94,8 +94,7 @@ public record ResourceResolver(ApiClient client) {
   }
 
   /**
-   * Looks up an image. The result includes the image's copies in all regions, and any warning about
-   * its version, only if the image was found by name.
+   * Looks up an image. If it is found by name, the result also includes its copies in all regions, and any warning about its version.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several
    *     do
@@ -222,7 +221,7 @@ public record ResourceResolver(ApiClient client) {
             case OPERATION -> ResolvedResource.of(client.call(JobApi.GET_OPERATION.of(id)));
           });
     } catch (RestFailure e) {
-      // The text is no known id, but it may still be an id prefix or a name.
+      // No object has this exact id, but it may still be an id prefix or a name.
       if (!e.isNotFound() || kind.isWholeId(id)) {
         throw e;
       }

@@ -41,8 +41,9 @@ public record TargetRegionArgument(String region, String key) {
   }
 
   /**
-   * Replaces {@code all} or {@code all=KEY} with one value for each region. A region that was typed
-   * with a key keeps that key.
+   * Replaces {@code all} or {@code all=KEY} with one value for each region. An explicit {@code REGION=KEY} takes precedence.
+ * @param typed the values of {@code --to}
+ * @param all the value in {@code typed} to expand
    *
    * @throws CommandFailure with {@code USAGE} if the key after {@code all=} is empty
    */

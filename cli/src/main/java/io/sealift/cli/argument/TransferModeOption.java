@@ -26,8 +26,8 @@ public final class TransferModeOption {
   }
 
   /**
-   * Returns the transfer mode that the user has chosen, or else the coordinator's default, which
-   * {@code word} names.
+   * Returns the transfer mode that the user has chosen, or else the default.
+ * @param word the name of the coordinator's default mode
    */
   public TransferMode orDefault(String word) {
     return transfer == null ? TransferOffer.transferOf(word) : transfer;

@@ -84,8 +84,7 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   }
 
   /**
-   * Formats the total and the transferred bytes of a successful job. Empty if the transfer saved
-   * nothing.
+   * Formats the total and the transferred bytes of a successful job. Empty unless fewer bytes than the total were transferred.
    */
   private static String sent(JobJson job) {
     long total = 0;
@@ -113,8 +112,7 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   }
 
   /**
-   * Suggests {@code --transfer compact} if the copy of a version after the first sent more than
-   * half of its bytes.
+   * Suggests {@code --transfer compact} if the job transferred more than half of the image's bytes. Does nothing for an image's first version.
    */
   private void explainSmallSaving(JobJson job) {
     boolean sentMost =

@@ -87,7 +87,7 @@ public abstract class ClientCommand extends TerminalCommand {
     return Optional.of(newClient(found.orElseThrow()));
   }
 
-  /** Returns the user's account, if the user is an administrator and has not named an account. */
+  /** Returns the caller's account id if the caller is an administrator and has not passed {@code --account}. */
   protected final Optional<AccountId> administratorAccount(ApiClient client)
       throws IOException, InterruptedException {
     if (program().account().isPresent()) {
@@ -100,7 +100,7 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /**
-   * Returns a barrier that waits until the sites have applied the latest changes. A command that
+   * Returns an object that waits until the sites have applied the latest changes. A command that
    * changes images or access rights must wait on it before it exits.
    */
   protected final SiteSyncBarrier sites() {

@@ -185,8 +185,8 @@ public final class CommandErrorHandler
       return "no such file: " + missing.getFile();
     }
     if (problem instanceof AccessDeniedException denied) {
-      // If the process started as root, it must have switched to the service user, because root is
-      // never denied access. So name that user in the message.
+      // Name the service user in the message if the process started as root. Root is never denied
+// access, so the process must have switched to that user.
       return ActingUser.startedAsRoot()
           ? "no permission: %s; if the services use it, it must exist and belong to the user %s"
               .formatted(denied.getFile(), ServiceUser.NAME)

@@ -85,7 +85,7 @@ public record FieldToOptionMapper(ParseResult parsed) {
 
   private String target(int number) {
     List<String> targets = parsed.matchedOptionValue(TARGETS, List.of());
-    // 'image replicate' does not send "all" as a target, so skip it when counting.
+    // Skip "all", which 'image replicate' does not send, so that the index matches the request.
     return targets.stream()
         .filter(
             target ->

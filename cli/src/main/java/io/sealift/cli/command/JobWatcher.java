@@ -44,7 +44,7 @@ public final class JobWatcher {
   /** How long a command retries an unreachable coordinator before its job has started. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A long poll that returns when the job ends, or soon enough to refresh a progress bar. */
+  /** Long-poll parameters that wait for the job's end, with a timeout short enough to refresh a progress bar. */
   public static final JobWait UNTIL_END = new JobWait(Optional.of(300));
 
   private final ApiClient client;
@@ -52,7 +52,8 @@ public final class JobWatcher {
   private final CommandHintFormatter program;
   private final WaitReasonTracker waits;
 
-  /** Follows the job through this client, and tells {@code waits} what the job waits for. */
+  /** Creates a watcher for a job.
+ * @param waits receives the reasons why the job is waiting */
   public JobWatcher(
       ApiClient client, String jobId, WaitReasonTracker waits, CommandHintFormatter program) {
     this.program = program;
@@ -214,7 +215,7 @@ public final class JobWatcher {
 
   private static void show(TargetJson target, ProgressDisplay display) {
     long total = target.bytesTotal();
-    // 100% is shown only for an available image: after the data, the manifests are written.
+    // Stay below 100% until the image is available, because manifests are written after the data.
     long most = target.state().is(AVAILABLE) ? total : Math.max(0, total - 1);
     display.report(
         target.region().value(),

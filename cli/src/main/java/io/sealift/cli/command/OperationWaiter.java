@@ -38,8 +38,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   }
 
   /**
-   * Waits until the operation has succeeded. If it is blocked, for example because its region is
-   * offline, returns it after a few seconds while it is still running.
+   * Waits until the operation has succeeded. If the operation is blocked, for example because its region is offline, stops waiting after a few seconds and returns its current state.
    *
    * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
    */
@@ -71,8 +70,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   }
 
   /**
-   * Fetches the operation's state. If the command is interrupted later, it tells the user that the
-   * operation continues.
+   * Fetches the operation's state. Also registers a message for Ctrl-C, which tells the user that the operation keeps running.
    */
   public OperationJson current(OperationAccepted accepted)
       throws IOException, InterruptedException {

@@ -11,9 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Waits after a change until the sites have applied it, because hosts read from their site's view,
- * and the next command must see the change. The change is made already, so a failure here is only a
- * warning.
+ * Waits until the sites have applied a change, so that the user's next command sees it even when reading from a site. A failed wait causes only a warning, because the change itself has succeeded.
  */
 public record SiteSyncBarrier(KnownSitesCache sites, UserMessages notes) {
 

@@ -149,7 +149,7 @@ public abstract class TerminalCommand extends Subcommand {
     return isTerminal(environment()) && !printout.asJson();
   }
 
-  /** Whether standard output, too, goes to a person's terminal, and not to a script. */
+  /** Whether the command is interactive and its standard output is a terminal rather than a pipe or file. */
   protected final boolean printsResultOnTerminal() {
     try {
       return isInteractive() && Files.isSameFile(Path.of("/dev/stdout"), Path.of("/dev/stderr"));

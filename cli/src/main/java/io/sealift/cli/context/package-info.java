@@ -1,6 +1,5 @@
 /**
- * The cluster that commands use: log in, choose a saved context, show its state, and open its
- * console.
+ * The commands that log in to a cluster, switch between saved clusters (contexts), show a cluster's status, and open its web console.
  */
 @NullMarked
 package io.sealift.cli.context;

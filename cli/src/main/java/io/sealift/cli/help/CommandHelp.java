@@ -147,8 +147,8 @@ public final class CommandHelp {
     }
   }
 
-  // Renders the command list in the help. It is not a lambda for the sake of startup time: the
-  // JVM's class data sharing cannot archive lambdas of picocli's old class file version.
+  // Renders the command list in the help. A record starts faster than a lambda here, because class
+// data sharing cannot archive lambdas for picocli's interfaces (old class file version).
   private record CommandList(List<Group> groups) implements IHelpSectionRenderer {
     @Override
     public String render(Help help) {

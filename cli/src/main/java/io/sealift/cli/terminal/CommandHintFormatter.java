@@ -33,8 +33,7 @@ public record CommandHintFormatter(
   private static final String FILE_COMMANDS = "up|restore";
 
   /**
-   * The only command to which a hint passes the {@code --dir} of an installed site. Other commands
-   * find that cluster through a saved login.
+   * The command that needs an installed site's {@code --dir} in suggested command lines. All other commands find the cluster through a saved login.
    */
   private static final String SITE_COMMANDS = "restore";
 
@@ -101,8 +100,8 @@ public record CommandHintFormatter(
   private static List<String> clusterOptions(CommandSpec command) {
     List<String> options =
         command.name().matches(FILE_COMMANDS) ? List.of("--dir") : List.of("--dir", "--context");
-    // A command that lacks one of these options uses the other for a different purpose (such as
-    // 'login --context'), so hints must not repeat it.
+    // These options select the cluster only if the command has all of them. Otherwise they mean
+// something else, as in 'login --context', and must not be copied into hints.
     return command.optionsMap().keySet().containsAll(options) ? options : List.of();
   }
 

@@ -47,7 +47,7 @@ public final class CommandOutput {
   /**
    * With {@code --json}, prints the fields of these records and maps as one object. A later field
    * replaces an earlier one. A coordinator's response is printed in full, including JSON fields
-   * that this release does not know.
+   * that this Sealift version does not know.
    */
   public void result(Object... parts) {
     if (asJson) {

@@ -52,7 +52,7 @@ public final class DisplayText {
     return job.paused().orElse(false) ? "paused" : constant(job.state());
   }
 
-  /** The scope of an access key, as {@code pull web in south}. */
+  /** Formats an access key's scope, for example {@code pull web in south}. */
   public static String scope(AccessScopeJson scope) {
     return constant(scope.allow())
         + (scope.images().isEmpty() ? "" : " " + list(scope.images()))

@@ -57,7 +57,7 @@ public final class GracefulStop implements AutoCloseable {
     }
   }
 
-  /** Whether a signal has arrived. A failure after it may be a consequence of the interrupt. */
+  /** Whether a termination signal was received. If so, later exceptions may just result from the thread interrupt. */
   public boolean isRequested() {
     return requested;
   }

@@ -9,10 +9,7 @@ import java.nio.file.Path;
  * build has a separate directory, and the symbolic link {@code current} points to the active build.
  */
 public final class PackageUpgradeDetector {
-  /**
-   * The prefix of the systemd status of a service that still runs the old program after a package
-   * upgrade. Do not change it: {@code doctor} of later releases searches for it.
-   */
+  /** The systemd status prefix that marks a service as needing a restart after a package upgrade. Do not change it: later releases of {@code sealift doctor} search for this text. */
   public static final String NEEDS_RESTART = "needs a restart";
 
   private static final Path CURRENT = Path.of("/usr/lib/sealift/installed/current");

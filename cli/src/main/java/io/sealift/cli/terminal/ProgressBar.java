@@ -19,7 +19,7 @@ final class ProgressBar {
   private long bytesTotal;
   private long changedAt;
 
-  // Two samples form a sliding window of 5 to 10 seconds for the rate.
+  // The transfer rate is averaged over the last 5 to 10 seconds, using two progress samples.
   private long markAt;
   private long markBytes;
   private long nextMarkAt;

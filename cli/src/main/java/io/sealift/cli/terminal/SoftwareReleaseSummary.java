@@ -21,7 +21,7 @@ public final class SoftwareReleaseSummary {
   private final Map<String, Set<String>> others = new TreeMap<>();
   private String usual = "";
 
-  /** Records a machine's release. Ignores a machine that has never reported one. */
+  /** Records which Sealift release a machine runs. Does nothing if {@code program} is empty. */
   public void add(String machine, Optional<ProgramJson> program) {
     if (program.filter(it -> it.age().is(ProgramAge.SAME)).isPresent()) {
       usual = program.get().version();
@@ -31,7 +31,7 @@ public final class SoftwareReleaseSummary {
     }
   }
 
-  /** Formats the releases of the head office and the sites, for {@code status}. */
+  /** Formats the Sealift software releases that the head office and the sites run, for {@code sealift status}. */
   public List<String> ofSites(ProgramJson headOffice, int columns) {
     List<String> lines = named("          %s at", columns);
     String sites = same.isEmpty() ? "" : " and " + Plurals.of(same.size(), "site");
@@ -39,7 +39,7 @@ public final class SoftwareReleaseSummary {
     return lines;
   }
 
-  /** Formats the hosts' releases, for {@code image list}. */
+  /** Formats the Sealift software releases that the hosts run, for {@code image list}. */
   public List<String> ofHosts(int columns) {
     List<String> lines = named("  Sealift %s runs on", columns);
     if (!same.isEmpty()) {
@@ -48,10 +48,7 @@ public final class SoftwareReleaseSummary {
     return lines;
   }
 
-  /**
-   * Returns wrapped lines that list, by release, the machines that run another Sealift release than
-   * the head office.
-   */
+  /** Lists the machines whose Sealift release differs from the head office's, grouped by release and wrapped at {@code columns}. */
   private List<String> named(String format, int columns) {
     List<String> lines = new ArrayList<>();
     others.forEach(

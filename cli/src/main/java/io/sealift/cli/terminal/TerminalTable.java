@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Aligns rows below a header. Each row has as many cells as the header. No cell is ever cut. */
 public record TerminalTable(List<String> head, List<List<String>> rows) {
-  /** The maximum width of a name column. A longer name shifts only the cells of its row. */
+  /** The maximum width of a name column. A longer name overflows without widening the other rows. */
   private static final int WIDEST_NAME = 40;
 
   /** The minimum width of a wrapped column. */
@@ -19,7 +19,7 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
 
   private static final int GAP = 2;
 
-  /** Returns the width without wrapped cells. Only rows with very long names are wider. */
+  /** Returns the table's width without word wrapping. Rows with very long names may exceed it. */
   public int width() {
     return total(widths());
   }

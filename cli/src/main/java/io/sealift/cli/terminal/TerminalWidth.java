@@ -89,7 +89,7 @@ public final class TerminalWidth implements IntSupplier {
     }
   }
 
-  /** Reads the output of {@code stty size}: rows and columns. */
+  /** Parses the output of {@code stty size}, and returns the number of columns. */
   static int parse(String size) {
     Matcher matcher = ROWS_AND_COLUMNS.matcher(size.strip());
     return matcher.matches() ? Integer.parseInt(matcher.group(1)) : DEFAULT_COLUMNS;

@@ -29,7 +29,7 @@ public final class TimeLimit implements AutoCloseable {
     }
   }
 
-  /** Whether the time is over. A failure after that may be a consequence of the interrupt. */
+  /** Whether the timeout has expired. If so, later exceptions may just result from the thread interrupt. */
   public synchronized boolean isOver() {
     return over;
   }

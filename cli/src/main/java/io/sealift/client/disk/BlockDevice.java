@@ -22,11 +22,7 @@ public final class BlockDevice {
 
   private BlockDevice() {}
 
-  /**
-   * Returns how much was written to the device since it was attached. Returns a constant if sysfs
-   * is missing. The modification time is not enough: writes through a file system or another name
-   * do not change it.
-   */
+  /** Returns the device's write counters, or a constant if sysfs is unavailable. Unlike the modification time, the counters also reveal writes through a mounted file system or another device file. */
   static String written(Path device) throws IOException {
     try (FileChannel channel = FileChannel.open(device, StandardOpenOption.READ)) {
       // Flush first: dirty pages are readable, but not yet in the device's write counters.
@@ -67,10 +63,7 @@ public final class BlockDevice {
     return Optional.empty();
   }
 
-  /**
-   * Reads the device's read-only flag. Opening it is no test, because Linux refuses only the
-   * writes.
-   */
+  /** Reads the device's read-only flag. Trying to open the device would not reveal it, because Linux lets read-only devices be opened for writing. */
   static boolean isReadOnly(Path device) throws IOException {
     Path flag = STATISTICS.resolve(number(device) + "/ro");
     return Files.exists(flag) && Files.readString(flag).startsWith("1");

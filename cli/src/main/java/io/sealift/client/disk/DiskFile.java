@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** A local file or block device with a raw disk, which knows its holes. Thread-safe. */
+/** A raw disk in a local file or block device, with detection of sparse holes. Thread-safe. */
 public final class DiskFile implements LocalDisk {
 
   private final Path path;

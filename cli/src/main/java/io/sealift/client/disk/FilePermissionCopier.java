@@ -71,8 +71,7 @@ public final class FilePermissionCopier {
       if (!found.group().equals(wanted.group())) {
         view.setGroup(wanted.group());
       }
-      // Copy the ACL only if a group bit is set: these bits are its mask, so it grants nothing
-      // otherwise.
+      // Skip the ACL if the mode's group bits are all zero: they act as the ACL's mask, so the ACL would have no effect.
       if ((mode(older) & GROUP_BITS) != 0 && Platform.isLinux()) {
         passAccessList(older, newer);
       }

@@ -28,11 +28,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The export of an NBD server, such as a backup job of libvirt. It has one connection and never
- * opens another one, because the same address may serve a later state of the disk by then.
- * Thread-safe.
- */
+/** A source disk that is read from an NBD server, such as a libvirt backup job. It never reconnects, because a new connection could see a later state of the disk. Thread-safe. */
 public final class NbdSourceDisk implements LocalDisk {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
@@ -66,12 +62,10 @@ public final class NbdSourceDisk implements LocalDisk {
   private final byte[] buffer = new byte[READ_BYTES];
   private final Lock bufferLock = new ReentrantLock();
 
-  /** After the first failure, all calls fail with it. */
+  /** The first I/O failure, if any. All later calls fail with the same error. */
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
-  /**
-   * Connects, and reads where the holes are.
-   *
+  /** Connects to the NBD server, and queries which ranges of the disk are holes.
    * @throws ImageRefusedException if the export is writable or too large
    */
   public NbdSourceDisk(NbdAddress address)
@@ -203,7 +197,7 @@ public final class NbdSourceDisk implements LocalDisk {
     }
   }
 
-  /** Probes the connection with a read: the snapshot exists as long as its server responds. */
+  /** Checks with a test read that the NBD server still responds, and so still serves the same disk. */
   @Override
   public void requireIntact() throws IOException, InterruptedException {
     read(ByteBuffer.allocate(1), 0);

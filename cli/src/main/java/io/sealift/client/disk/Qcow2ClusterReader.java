@@ -23,7 +23,7 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
   private static final long OFFSET_MASK = 0x00ff_ffff_ffff_fe00L;
   private static final long COMPRESSED_OR_ZERO = (1L << 62) | 1;
 
-  // These limit the memory to about 50 MiB. Further clusters are left out.
+  // These limits cap memory use at about 50 MiB. Clusters beyond them are ignored.
   private static final int MAX_TABLES = 1 << 20;
   private static final int MAX_RUNS = 1 << 20;
 
@@ -42,9 +42,7 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
     this.sizeBytes = sizeBytes;
   }
 
-  /**
-   * Reads the tables of a qcow2 file. Returns any other file as it is.
-   *
+  /** Returns a view of the virtual disk inside a qcow2 file, or {@code file} itself if it is not qcow2.
    * @throws FailureException with {@code FILE_REFUSED} if the file cannot be read
    */
   public static FileDisk.SparseFile of(FileDisk.SparseFile file) throws FailureException {

@@ -176,9 +176,7 @@ public final class QemuImageLock {
     }
   }
 
-  /**
-   * Keeps VMs from starting with a disk, until this writable descriptor of it is closed.
-   *
+  /** Takes QEMU's locks on a disk, so that no VM can start with it. The locks last until {@code descriptor}, which must be writable, is closed.
    * @throws LastErrorException if a VM uses it
    */
   static void hold(int descriptor) {

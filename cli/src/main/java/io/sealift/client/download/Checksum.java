@@ -54,7 +54,7 @@ public record Checksum(String hex) {
     }
   }
 
-  /** Reads a file or a block device to its end, and returns its checksum of this algorithm. */
+  /** Computes the checksum of a file or block device, using the same algorithm as this checksum. */
   public Checksum compute(Path file, ProgressDisplay display)
       throws IOException, InterruptedException {
     MessageDigest digest = newDigest();

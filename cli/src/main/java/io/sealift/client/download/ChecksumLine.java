@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param algorithm {@code SHA-1}, {@code SHA-256} or {@code SHA-512}
  * @param name the file's path, without a leading {@code ./}
- * @param hex as many digits as the algorithm gives, in any case
+ * @param hex the checksum in upper- or lower-case hexadecimal
  */
 public record ChecksumLine(String algorithm, String name, String hex) {
   static final String SHA_1 = "SHA-1";
@@ -38,12 +38,12 @@ public record ChecksumLine(String algorithm, String name, String hex) {
     return new String(list, StandardCharsets.UTF_8).replace("\uFEFF", "");
   }
 
-  /** Reads {@code HEX name}; empty for any other line. */
+  /** Parses a GNU-style checksum line, {@code HEX name}. Returns empty if the line has another form. */
   static Optional<ChecksumLine> gnu(String line) {
     return of(GNU.matcher(line));
   }
 
-  /** Reads {@code SHA256 (name) = HEX}; empty for any other line. */
+  /** Parses a BSD-style checksum line, {@code SHA256 (name) = HEX}. Returns empty if the line has another form. */
   public static Optional<ChecksumLine> bsd(String line) {
     Matcher parts = BSD.matcher(line);
     return of(parts).filter(entry -> entry.algorithm.equals("SHA-" + parts.group("kind")));

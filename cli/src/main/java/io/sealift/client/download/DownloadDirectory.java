@@ -25,11 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The private directory for a user's downloads. Each download has a subdirectory, and locks one
- * byte of a common file. That file is never deleted, so two runs cannot lock different files of the
- * same name. Confined to one thread.
- */
+/** The private directory for a user's downloads. Each download has its own subdirectory, guarded by a one-byte lock in a shared lock file. The lock file is never deleted, because deletion would race with locking. Not thread-safe. */
 public final class DownloadDirectory {
   /** A download that no run has used for this long is deleted. */
   private static final Duration KEPT = Duration.ofDays(7);

@@ -31,11 +31,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 
-/**
- * Gets files from web servers, through redirects and proxies. In this package, an {@link
- * IOException} of a request means that another try may help, and a {@link CommandFailure} that it
- * cannot. Confined to one thread.
- */
+/** Downloads files over HTTP, with support for redirects and proxies. Requests throw {@link IOException} for retryable errors, and {@link CommandFailure} for permanent ones. Not thread-safe. */
 public final class HttpDownloadClient {
   static final int PIECE_BYTES = 256 << 10;
 
@@ -117,7 +113,7 @@ public final class HttpDownloadClient {
   /**
    * Repeats an attempt until it succeeds, or makes no progress for too long.
    *
-   * @param progress the bytes that have arrived; only a new maximum counts
+   * @param progress returns the number of bytes received; only exceeding its earlier maximum counts as progress
    */
   <T> T repeat(DownloadUrl address, LongSupplier progress, Attempt<T> attempt)
       throws InterruptedException, CommandFailure {

@@ -10,12 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * The bytes of a download so far, and a state file beside them. The state counts only bytes that
- * are on the disk for sure, so a power failure leaves no wrong ones. Confined to one thread.
- *
- * <p>Writes throw {@link UncheckedIOException}, so that no retry takes them for a failure of the
- * network.
+/** A partially downloaded file and its state file. The state records only bytes that were synced to disk, so resuming is safe after a power failure. Not thread-safe. 
+ * <p>Writes throw {@link UncheckedIOException}, so that they are not retried as network failures.
  */
 final class PartialDownload implements AutoCloseable {
   private static final long SAVE_EVERY_BYTES = 128 << 20;
@@ -59,8 +55,7 @@ final class PartialDownload implements AutoCloseable {
       Files.deleteIfExists(stateFile.path());
     }
     content = new RandomAccessFile(file.toFile(), "rw");
-    // Truncates only if needed, because a new modification time would make the import take it for
-    // another file.
+    // Truncate only if needed: truncating updates the modification time, so the file would appear to have changed.
     if (content.length() > size) {
       content.setLength(size);
     }
@@ -78,7 +73,7 @@ final class PartialDownload implements AutoCloseable {
     return total;
   }
 
-  /** The server's strong ETag or time of the last change for these bytes, or an empty text. */
+  /** Returns the download's HTTP validator: a strong ETag or {@code Last-Modified} value, or an empty string. */
   String validator() {
     return validator;
   }

@@ -53,8 +53,8 @@ public final class ResumableDownload implements AutoCloseable {
   /**
    * Prepares a download, and sends nothing yet.
    *
-   * @param maxBytes a larger file is refused
-   * @param notes receives lines for people
+   * @param maxBytes the maximum file size
+   * @param notes receives messages for the user
    */
   public ResumableDownload(
       DownloadUrl address,

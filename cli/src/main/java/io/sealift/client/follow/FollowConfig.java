@@ -22,12 +22,11 @@ import java.util.TreeMap;
  * @param kind {@code proxmox}, {@code incus}, {@code glance}, {@code registry} or {@code run}
  * @param place the storage, the repository or the program; empty for the other kinds
  * @param keep how many templates stay, the current one included; at least 1
- * @param settings for each new template
- * @param bus of each new template's disks; by default, the best one that its system usually boots
- *     from
+ * @param settings the platform options to set on each new template
+ * @param bus the disk bus of new templates; the default depends on the guest system
  * @param reserveBytes the space that stays free in the cache and on the platform; see {@link
  *     SpaceCheck} for the default
- * @param trust the absolute path of the public keys, of which one must have signed a version. The
+ * @param trust the absolute path of a file of trusted public keys. Each version must be signed by one of them. The
  *     file is read again for each update
  */
 public record FollowConfig(
@@ -105,10 +104,9 @@ public record FollowConfig(
     return new OwnershipTag(image, version, name, hash.substring(0, 16), seen);
   }
 
-  /**
-   * Returns the tag {@code found} if it shows that this subscription created the template {@code
-   * object}.
-   *
+  /** Returns a template's ownership tag if this subscription created the template, and otherwise empty.
+ * @param found the tag on the template, if any
+ * @param object describes the template in error messages
    * @param hasName whether that template uses this subscription's template name
    * @throws CommandFailure if the template uses the name but was not created by this subscription
    */

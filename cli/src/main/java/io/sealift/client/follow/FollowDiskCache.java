@@ -27,10 +27,7 @@ public record FollowDiskCache(Path directory, FollowConfig entry) {
 
   private static final String QCOW2 = ".qcow2";
 
-  /**
-   * Creates the cache directory. For root, its ownership is checked before, because creation
-   * follows symlinks, and after, because another user may win the race.
-   */
+  /** Creates the cache directory. When running as root, checks the path's ownership both before and after creation, to guard against symlink attacks and races. */
   public static FollowDiskCache create(Path directory, FollowConfig entry) throws IOException {
     String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
     RootPathChecks.requireOnlyRoot(directory, "the cache", advice);
@@ -67,10 +64,7 @@ public record FollowDiskCache(Path directory, FollowConfig entry) {
     return Files.createDirectory(directory.resolve(SCRATCH));
   }
 
-  /**
-   * Ensures that the cache has space for a version. Evicts the older disks if that suffices: a full
-   * download is better than an outdated host.
-   *
+  /** Ensures that the cache has space for a new version. Evicts the previous version's disks if that frees enough space, even though this forces a full download.
    * @param scratchBytes the size of the temporary files that the platform's import needs
    */
   void makeRoom(TemplateSpec template, long scratchBytes) throws IOException {
@@ -104,7 +98,7 @@ public record FollowDiskCache(Path directory, FollowConfig entry) {
     }
   }
 
-  /** Deletes partial files, and all cached disks beyond the first {@code disks}. */
+  /** Deletes partial files, and cached disks whose index is {@code disks} or higher. */
   void tidy(int disks) throws IOException {
     deleteUnfinished();
     List<Path> wanted = IntStream.range(0, disks).mapToObj(this::disk).toList();

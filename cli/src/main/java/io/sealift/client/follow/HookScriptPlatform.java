@@ -35,8 +35,7 @@ record HookScriptPlatform(FollowConfig entry, HostCommandRunner programs)
     OwnershipTag mark = template.mark();
     Build build = template.build();
     List<Path> disks = files.write();
-    // Forget the last success first: a failed run may be half done, so a rollback must call the
-    // program again.
+    // Delete the record of the last successful version first. If the hook fails halfway, a rollback to that version must run the hook again.
     Files.deleteIfExists(succeeded());
     programs.runHook(
         entry.place(),

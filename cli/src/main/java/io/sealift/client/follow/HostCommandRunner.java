@@ -26,10 +26,7 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
   private static final List<String> SYSTEM_FOLDERS =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
-  /**
-   * For each tool, a regular expression for the secret environment variables that it may inherit to
-   * reach its server.
-   */
+  /** Maps each tool to a regular expression that matches the secret environment variables passed on to that tool. */
   private static final Map<String, String> NEEDED_SECRETS =
       Map.of(
           "openstack",
@@ -40,10 +37,7 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
           "skopeo",
           "(AWS|AZURE|GOOGLE|REGISTRY)_.*|(?i:.*_proxy)");
 
-  /**
-   * How many final output lines an error quotes. Proxmox prints a status and its usage after the
-   * cause.
-   */
+  /** The number of trailing output lines included in an error message. Several are needed, because Proxmox prints status and usage text after the actual error. */
   private static final int QUOTED_LINES = 5;
 
   private static final int QUOTED_LINE_CHARS = 160;
@@ -138,10 +132,7 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
     return environment.getOrDefault("PATH", "") + ":" + String.join(":", SYSTEM_FOLDERS);
   }
 
-  /**
-   * The {@code PATH} for programs and timers: the folders in which {@link #find} would accept a
-   * program.
-   */
+  /** Returns the {@code PATH} for child processes and systemd timers, limited to trusted directories. */
   String path() throws IOException {
     return Subprocesses.trusted(searchPath());
   }

@@ -75,10 +75,7 @@ public record LastFollowResult(
         report.program());
   }
 
-  /**
-   * Returns how long the timer still waits after a failure. A release or a rollback ends the wait,
-   * and so do an upgrade of Sealift and a clock that was set back.
-   */
+  /** Returns the remaining backoff after a failed update. The backoff ends early if an image version is released or rolled back, Sealift is upgraded, or the clock is set back. */
   public Optional<Duration> remainingBackoff(Optional<String> nowWanted, Instant now) {
     Duration left = Duration.between(now, at.plus(Backoff.FOLLOW.after(failures)));
     return failures > 0

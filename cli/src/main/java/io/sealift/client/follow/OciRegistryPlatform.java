@@ -12,10 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * KubeVirt's container disks in one repository of an OCI registry, through {@code skopeo}. Each
- * version has its number as a tag, and the current one also has {@code latest}.
- */
+/** Publishes images as KubeVirt container disks to an OCI repository, using {@code skopeo}. Each version is tagged with its number, and the current one also with {@code latest}. */
 record OciRegistryPlatform(FollowConfig entry, HostCommandRunner programs)
     implements VmTemplatePlatform {
   private static final String LATEST = "latest";

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * which version. Clones inherit the text of their template, so the text also names something that a
  * clone does not inherit, such as a UUID.
  *
- * @param image as the user has named it, without a version
+ * @param image the image name as the user typed it, without a version
  * @param name the name on the platform
  * @param content a hash of the build, the destination and the settings
  * @param seen the newest coordinator decision about the image when the template was created; it
@@ -23,10 +23,7 @@ public record OwnershipTag(
           "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
               + " seen ([0-9]{1,18})-([0-9]{1,18})");
 
-  /**
-   * Parses the ownership tag in a text. Ignores tags of other objects, such as one that a clone
-   * inherited.
-   */
+  /** Finds and parses the ownership tag in {@code text} that names the platform id {@code object}. Ignores other tags, such as one that a clone inherited from its template. */
   static Optional<OwnershipTag> in(String text, String object) {
     return TEXT.matcher(text)
         .results()
@@ -48,10 +45,7 @@ public record OwnershipTag(
         .formatted(source(), name, content, object, seen.journal(), seen.sequence());
   }
 
-  /**
-   * Checks that the tag can be parsed back. With out-of-range numbers from the head office, each
-   * {@code image follow} run would add a template that it cannot recognize.
-   */
+  /** Checks that this tag can be parsed after it is written. Otherwise, {@code image follow} would not recognize its own template, and would add a duplicate on every run. */
   void requireReadable() throws IOException {
     if (!in(text("object"), "object").equals(Optional.of(this))) {
       throw new IOException(

@@ -26,10 +26,7 @@ record ProxmoxConfigReader(Path root) {
 
   private static final String ENDING = ".conf";
 
-  /**
-   * The name of this node. Fails if the file system is not mounted, because all VMs would then seem
-   * gone.
-   */
+  /** Returns this Proxmox node's name. Throws if the cluster file system is not mounted, so that callers do not conclude that there are no VMs. */
   String node() throws IOException {
     Path local = root.resolve("local");
     if (!Files.isSymbolicLink(local)) {

@@ -188,7 +188,7 @@ record ProxmoxHardware(FollowConfig entry, TemplateSpec template) {
     return volumes;
   }
 
-  /** The options that import the disks, and add the other volumes. */
+  /** Returns the {@code qm} options that import the disk files and add the VM's auxiliary volumes. */
   Map<String, String> drives(List<Path> files) {
     Map<String, String> options = smallVolumes();
     for (int number = 0; number < files.size(); number++) {

@@ -24,10 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 record ProxmoxPlatform(
     FollowConfig entry, HostCommandRunner programs, ProxmoxConfigReader files, UserMessages notes)
     implements VmTemplatePlatform {
-  /**
-   * The lowest VM id for templates. Ids are random and high to avoid reusing a deleted VM's id:
-   * cleanup after a failed import deletes all volumes with the id, even disks that a user kept.
-   */
+  /** The lowest VM id for templates. High, random ids avoid reusing the id of a deleted VM, whose leftover disks would be destroyed by the cleanup after a failed import. */
   private static final int FIRST_ID = 900_000_000;
 
   private static final int END_OF_IDS = 1_000_000_000;
@@ -64,10 +61,7 @@ record ProxmoxPlatform(
     return found;
   }
 
-  /**
-   * Returns this node's VMs, plus other nodes' templates on the same shared storage that were
-   * created for this {@link FollowConfig} or use its template name.
-   */
+  /** Returns all VMs of this node. If the storage is shared, also returns other nodes' templates that belong to this {@link FollowConfig} or have its template name. */
   private List<ProxmoxVm> visible() throws IOException, InterruptedException {
     String node = files.node();
     List<ProxmoxVm> all = files.vms();
@@ -170,14 +164,14 @@ record ProxmoxPlatform(
     }
   }
 
-  /** Whether this node has already created the VM for this template; other nodes then wait. */
+  /** Whether this Proxmox node already has a VM with this ownership tag. */
   private boolean isMaking(OwnershipTag mark) throws IOException {
     String node = files.node();
     return files.vms().stream()
         .anyMatch(vm -> vm.node().equals(node) && vm.mark().filter(mark::isSameAs).isPresent());
   }
 
-  /** The VMs of other nodes that are this version's template, or are becoming it. */
+  /** Returns the finished and in-progress templates of this version on other Proxmox nodes. */
   private List<ProxmoxVm> rivals(OwnershipTag mark) throws IOException, InterruptedException {
     List<ProxmoxVm> rivals = new ArrayList<>();
     for (ProxmoxVm vm : visible()) {
@@ -251,16 +245,12 @@ record ProxmoxPlatform(
     }
   }
 
-  /**
-   * Moves the pool, the tags and the name from the old templates to {@code wanted}. The name moves
-   * last, because a retry after a crash finds the old templates by it.
-   */
+  /** Moves the resource pool, tags and name from the old templates to {@code wanted}. Renaming comes last, because a retry after a crash looks up the old templates by name. */
   @Override
   public void makeCurrent(Template wanted, List<Template> others)
       throws IOException, InterruptedException {
     ProxmoxVm next = files.vm(wanted.id());
-    // Copy the pool and tags only if the template is not current yet. Otherwise they were copied
-    // earlier, and only an old template on a node that was offline remains to be renamed.
+    // A template that is already current got its resource pool and tags in an earlier run.
     if (!wanted.isCurrent()) {
       arrange(next, others);
     }
@@ -268,7 +258,7 @@ record ProxmoxPlatform(
       ProxmoxVm old = files.vm(other.id());
       String name = other.mark().numberedName();
       if (files.isOffline(old.node())) {
-        // An offline node's template cannot be cloned, so it must not block the update.
+        // Only warn: the old template cannot be renamed while its node is offline, but nobody can clone it either.
         notes.warn(
             "the template %s keeps the name %s too, until its node %s is back"
                 .formatted(old.id(), entry.name(), old.node()));
@@ -316,7 +306,7 @@ record ProxmoxPlatform(
     List<String> clones =
         files.vms().stream().filter(other -> other.needs(vm)).map(ProxmoxVm::id).toList();
     Set<String> tags = vm.tags();
-    // Ignore the tags from --set, in any case: Proxmox stores tags in lower case by default.
+    // Drop the tags given with --set. Compare case-insensitively, because Proxmox lowercases tags by default.
     ProxmoxVm.tagsIn(entry.settings().getOrDefault("tags", ""))
         .forEach(given -> tags.removeIf(given::equalsIgnoreCase));
     if (!clones.isEmpty()) {

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The state of a storage of Proxmox on this node, as {@code pvesh} reports it.
  *
  * @param content the kinds of volumes that it takes, separated by commas
- * @param avail in bytes, like {@code total}
+ * @param avail the free space in bytes
  */
 record ProxmoxStorage(
     String type,
@@ -55,7 +55,7 @@ record ProxmoxStorage(
   /**
    * Returns the space that a template needs on this storage, together with the free space.
    *
-   * @param options of the storage
+   * @param options the storage's configuration options
    * @param smallVolumes the number of the template's EFI, TPM and cloud-init volumes
    * @param emptyBytes the size of the empty disks that the user adds
    */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * A VM or a template of a Proxmox cluster, as its configuration file describes it.
  *
- * @param options without those of its snapshots
+ * @param options the VM's current options, excluding snapshot sections
  * @param text the whole file, with its snapshots
  */
 record ProxmoxVm(
@@ -54,10 +54,7 @@ record ProxmoxVm(
     return new ProxmoxVm(node, id, String.join("\n", description), options, text, changedAt);
   }
 
-  /**
-   * Identifies a VM in an ownership tag. It needs both parts: a clone may reuse a deleted
-   * template's number, and a restored backup keeps the UUID.
-   */
+  /** Combines a VM's id and UUID into its identifier for ownership tags. Neither is unique alone: ids are reused after deletion, and a restored backup keeps its UUID. */
   static String object(String id, String uuid) {
     return id + "/" + uuid;
   }

@@ -15,11 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Protects against rollback attacks with a high-water mark: the newest coordinator decision about
- * an image that this host has seen. A site's agent can replay every text that a coordinator has
- * ever signed, so a signature alone must not move a template. One thread uses an instance.
- */
+/** Protects a host against rollback attacks, in which a site replays an old but validly signed release of an image. It remembers the newest release or rollback decision seen, and rejects older ones. Not thread-safe. */
 public final class RollbackGuard {
   private final StateFile<Saved> file;
   private final FollowConfig entry;
@@ -40,11 +36,7 @@ public final class RollbackGuard {
       Optional<Integer> version,
       Optional<OverruledRange> dropped) {}
 
-  /**
-   * The coordinator decisions that the user has discarded by accepting an older decision with
-   * {@code --accept-older}. They are remembered because they look newer, so a site could otherwise
-   * replay them.
-   */
+  /** A range of release and rollback decisions that the user discarded with {@code --accept-older}. The range is saved so that a site cannot replay these decisions later. */
   record OverruledRange(DecisionSequenceNumber after, DecisionSequenceNumber upTo) {
     boolean contains(DecisionSequenceNumber stamp) {
       return after.isBefore(stamp) && !upTo.isBefore(stamp);
@@ -65,11 +57,7 @@ public final class RollbackGuard {
     this.saved = this.file.readOrEmpty().filter(it -> it.image().equals(entry.image()));
   }
 
-  /**
-   * Returns whether the site's latest version must become the current template; false if the region
-   * is only behind the host. Saves the coordinator's newest decision about the image first, so that
-   * a site cannot undo it by breaking off the download.
-   */
+  /** Returns whether to install the site's latest version; false if the site merely lags behind this host. First saves the newest release or rollback decision, so that the site cannot replay an older one after aborting the download. */
   boolean admit(SiteImage latest, VersionWithdrawalHistory history, List<Template> present)
       throws IOException {
     // Fail if the state file needs a newer Sealift release. Ignoring the file would let a site roll
@@ -152,11 +140,7 @@ public final class RollbackGuard {
     return Stream.concat(saved.map(Saved::newest).stream(), marked).max(Comparator.naturalOrder());
   }
 
-  /**
-   * Returns the coordinator decisions to reject after {@code --accept-older}: those already seen
-   * that are newer than {@code accepted}. Future decisions in the same journal as {@code accepted}
-   * stay valid.
-   */
+  /** Returns the range of release and rollback decisions that {@code --accept-older} discards: those that this host has seen and that are newer than {@code accepted}. */
   private Optional<OverruledRange> overrule(
       Optional<DecisionSequenceNumber> newest, DecisionSequenceNumber accepted) {
     return Stream.concat(newest.stream(), dropped().map(OverruledRange::upTo).stream())

@@ -6,18 +6,15 @@ import java.nio.file.Path;
 /**
  * Compares the bytes that a new template needs with the free bytes of one storage location.
  *
- * @param place as {@code the storage local-lvm}
+ * @param place the location's name for messages, such as {@code the storage local-lvm}
  */
 public record SpaceCheck(String place, long neededBytes, long freeBytes, long totalBytes) {
-  /**
-   * By default, the space that must stay free is the total size divided by this, but at most {@link
-   * #MAX_USUAL_RESERVE}.
-   */
+  /** The divisor for the default free-space reserve: one tenth of the storage, capped at {@link #MAX_USUAL_RESERVE}. */
   private static final int USUAL_PARTS = 10;
 
   private static final long MAX_USUAL_RESERVE = 10L << 30;
 
-  /** Measures the file system of an existing directory. */
+  /** Creates a check of {@code neededBytes} against the free space in an existing directory. */
   static SpaceCheck in(Path directory, String place, long neededBytes) {
     return new SpaceCheck(
         place,

@@ -137,7 +137,7 @@ public final class SystemdFollowTimers {
    * Adds or replaces a timer.
    *
    * @param command the command line that the timer runs
-   * @param cluster the variables that name the cluster, unless the command does
+   * @param cluster the environment variables that select the cluster; not needed if {@code command} selects it
    */
   public static void install(
       FollowConfig entry,
@@ -173,9 +173,7 @@ public final class SystemdFollowTimers {
     programs.run("systemctl", "enable", "--now", unit(entry) + ".timer");
   }
 
-  /**
-   * Starts a timer's systemd service immediately. That shows whether its script has all it needs.
-   */
+  /** Runs a timer's systemd service immediately, to test that it works in systemd's environment. */
   public static void runNow(FollowConfig entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     programs.run("systemctl", "start", unit(entry) + ".service");

@@ -19,7 +19,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 final class TarFile {
   private TarFile() {}
 
-  /** Writes an archive with one file, which belongs to this user and group. */
+  /** Writes a tar archive with a single file, whose user id and group id are both {@code owner}. */
   static void write(Path archive, String name, Path content, long owner) throws IOException {
     try (var tar =
         new TarArchiveOutputStream(new BufferedOutputStream(Files.newOutputStream(archive)))) {

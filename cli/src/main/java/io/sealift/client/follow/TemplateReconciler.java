@@ -80,10 +80,7 @@ public final class TemplateReconciler {
     return version;
   }
 
-  /**
-   * Whether the platform has refused to remove a template. Asking again soon would only fill its
-   * log.
-   */
+  /** Whether the platform refused to remove a template. Callers should back off before retrying. */
   public boolean wasRefused() {
     return wasRefused;
   }
@@ -175,7 +172,7 @@ public final class TemplateReconciler {
     return complete;
   }
 
-  /** Frees space by removing templates that are obsolete whether or not the new one is added. */
+  /** Frees space before an import by removing the templates that are already obsolete. */
   private interface TemplatePruner {
     void run() throws InterruptedException;
   }
@@ -198,14 +195,13 @@ public final class TemplateReconciler {
       try {
         writing.requireRoom();
       } catch (InsufficientSpaceException e) {
-        // Delete old templates before the import only if space is short, so that otherwise a
-        // command with bad options changes nothing.
+        // Space is short, so delete old templates now. Normally they are deleted after the import, so that a failed import changes nothing.
         pruning.run();
         writing.requireRoom();
       }
       platform.add(template, writing);
     } catch (IOException | CommandFailure e) {
-      // Clean up at once: the storage may be full, and running VMs cannot wait for the next pass.
+      // Clean up immediately: the failed import may have filled storage that running VMs need.
       try {
         cache.afterFailure();
         var unused = completeTemplates();
@@ -217,11 +213,7 @@ public final class TemplateReconciler {
     return completeTemplates();
   }
 
-  /**
-   * Downloads a template's disks under a lock that all of the user's {@code image follow} runs
-   * share. Holds the lock until the checked free space is used, so that two runs cannot count on
-   * the same space.
-   */
+  /** Downloads a template's disks while holding a per-user lock. The lock covers both the free-space check and the writes, so that concurrent {@code image follow} runs cannot claim the same space. */
   private final class LockedDiskWriter implements VmTemplatePlatform.DiskFiles, AutoCloseable {
     private final TemplateSpec template;
     private final VmTemplatePlatform.DiskFiles export;
@@ -271,8 +263,7 @@ public final class TemplateReconciler {
   /**
    * Removes templates that are replaced, withdrawn, or beyond the number to keep.
    *
-   * @param hasLatest whether the wanted template of the latest version exists; if not, other
-   *     templates of that version are kept
+   * @param hasLatest whether the latest version already has an up-to-date template; if false, its outdated templates are kept
    */
   private void removeUnwanted(
       List<Template> others, int latest, VersionWithdrawalHistory history, boolean hasLatest)

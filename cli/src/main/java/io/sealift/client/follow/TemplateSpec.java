@@ -14,8 +14,8 @@ public record TemplateSpec(OwnershipTag mark, Build build, List<TemplateSpec.Dis
   /**
    * The sizes of one disk, in bytes.
    *
-   * @param sizeBytes as the VM sees it
-   * @param fileBytes of its qcow2 file, which holds only the blocks with data
+   * @param sizeBytes the virtual size that the VM sees
+   * @param fileBytes the size of the disk's qcow2 file, which holds only the blocks with data
    */
   public record DiskSize(long sizeBytes, long fileBytes) {}
 

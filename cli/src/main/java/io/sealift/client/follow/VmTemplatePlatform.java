@@ -32,10 +32,7 @@ public interface VmTemplatePlatform {
     List<Path> write() throws IOException, InterruptedException, CommandFailure;
   }
 
-  /**
-   * Validates the {@code image follow} settings against the platform without changing anything. A
-   * run that finds the template up to date would not notice invalid settings.
-   */
+  /** Validates the {@code image follow} settings against the platform, without changing anything. Otherwise, invalid settings would go unnoticed until the next version arrives. */
   default void check() throws IOException, InterruptedException, CommandFailure {}
 
   /**
@@ -81,10 +78,7 @@ public interface VmTemplatePlatform {
    */
   void makeCurrent(Template wanted, List<Template> others) throws IOException, InterruptedException;
 
-  /**
-   * Returns why an old template must not be removed, if so. Unlike a refused removal, this check
-   * adds nothing to the platform's log.
-   */
+  /** Returns the reason why an old template must be kept, or empty if it may be removed. Checking first keeps failed removals out of the platform's log. */
   default Optional<String> reasonToKeep(Template template)
       throws IOException, InterruptedException {
     return Optional.empty();

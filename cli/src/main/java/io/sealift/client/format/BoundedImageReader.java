@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 
-/** Reads an untrusted file: never beyond its end, and never much at once. */
+/** Reads an untrusted image file, with bounds checks and a size limit on each read. */
 record BoundedImageReader(BoundedImageReader.Source source, long start, long size) {
   /** The most bytes that one read may return. */
   static final int MAX_READ = 1 << 20;
@@ -22,7 +22,7 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
     this(channel::read, start, size);
   }
 
-  /** Adapts a disk's bytes, converting read failures to {@link IOException}. */
+  /** Returns a reader over {@code disk} that converts read failures to {@link IOException}. */
   static BoundedImageReader of(FileDisk.SparseFile disk) {
     Source source =
         (into, position) -> {

@@ -4,10 +4,7 @@ import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
 import java.util.BitSet;
 
-/**
- * Finds parts of a file that overlap, in formats that allocate whole mebibytes. Such a file is
- * damaged, or turns a few bytes into a huge disk. Takes at most 16 MiB. Confined to one thread.
- */
+/** Detects overlapping extents in image formats that allocate in units of 1 MiB. Overlaps indicate a corrupt file or a decompression bomb. Uses at most 16 MiB of memory. Not thread-safe. */
 final class ExtentOverlapDetector {
   static final int MEBIBYTE = 1 << 20;
 
@@ -16,7 +13,7 @@ final class ExtentOverlapDetector {
 
   private final BitSet used = new BitSet();
 
-  /** Marks a part as used. Refuses it unless it starts at a whole mebibyte and was unused. */
+  /** Marks a byte range of the file as used. Throws if the range is not aligned to 1 MiB, or overlaps a used range. */
   void claim(long offset, long length) throws ImageRefusedException {
     refuseIf(
         offset < 0 || offset > MAX_OFFSET || offset % MEBIBYTE != 0,

@@ -48,7 +48,7 @@ public enum FileKind {
       "cryptsetup open --readonly %s disk && sealift image import /dev/mapper/disk ...",
       "",
       at(0, "LUKS\u00ba\u00be")),
-  /** Describes a machine and names its disks, which are separate files. */
+  /** An OVF descriptor: XML that describes a VM and refers to separate disk files. */
   OVF("an OVF description", "grep href %s", "", at(0, "<?xml ")),
   /** An error page that a download has saved. */
   HTML(
@@ -137,10 +137,7 @@ public enum FileKind {
     return kind.command.formatted(quoted(name), quoted(kind.output(name)));
   }
 
-  /**
-   * The file's name with this kind's suffix instead of its last extension. Never the name of the
-   * file itself.
-   */
+  /** Derives the extracted file's name by replacing the extension with this type's suffix. The result always differs from {@code file}. */
   private String output(String file) {
     int dot = file.lastIndexOf('.');
     String stem = dot > file.lastIndexOf('/') + 1 ? file.substring(0, dot) : file;

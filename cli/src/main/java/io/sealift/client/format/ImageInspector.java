@@ -55,9 +55,7 @@ public record ImageInspector(boolean allowsTruncated) {
     }
   }
 
-  /**
-   * Returns the kind of a file that does not look like a raw disk.
-   *
+  /** Detects the file's type from its magic number. Empty if the file looks like a raw disk.
    * @throws ImageRefusedException if the file becomes shorter while it is read
    */
   public Optional<FileKind> detectKind(DiskFileRange source)
@@ -88,7 +86,7 @@ public record ImageInspector(boolean allowsTruncated) {
     return sizeBytes;
   }
 
-  /** Checks the headers and tables of a format. A refusal names the format. */
+  /** Validates the file's headers and tables as {@code format}, and returns the virtual disk's size. */
   private static long checkedSize(BoundedImageReader file, ImageFormat format)
       throws IOException, ImageRefusedException {
     try {
@@ -116,9 +114,7 @@ public record ImageInspector(boolean allowsTruncated) {
         "the disk's size must be 1 byte to 32 TiB");
   }
 
-  /**
-   * Inspects a raw disk that is no file. Returns its kind if it does not look like a raw disk.
-   *
+  /** Inspects a raw disk that is not a local file, such as an NBD export. Returns the detected file type if the content does not look raw.
    * @throws ImageRefusedException if the disk is empty, too large or truncated
    */
   public Optional<FileKind> inspectRaw(FileDisk.SparseFile disk)

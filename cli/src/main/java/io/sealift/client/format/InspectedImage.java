@@ -22,12 +22,12 @@ public final class InspectedImage {
     return format;
   }
 
-  /** Size of the disk in bytes. A conversion must keep it. */
+  /** Returns the virtual disk's size in bytes, which format conversion must preserve. */
   public long sizeBytes() {
     return sizeBytes;
   }
 
-  /** Whether the source starts with the disk's bytes, not encoded in any way. */
+  /** Whether the file starts with the raw disk data, as a raw image or a fixed VHD does. */
   public boolean isVerbatim() {
     return verbatim;
   }

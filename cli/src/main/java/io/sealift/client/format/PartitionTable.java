@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/**
- * Reads how large a raw disk must be. A raw file has no end mark, so only its partition table shows
- * that it was cut off. The layouts are those of the UEFI specification, chapter 5.
- */
+/** Reads a raw disk's minimum size from its MBR or GPT, to detect truncated files. See the UEFI specification, chapter 5. */
 final class PartitionTable {
   private static final int SECTOR_BYTES = 512;
   private static final int FIRST_ENTRY = 446;
@@ -18,7 +15,7 @@ final class PartitionTable {
 
   private PartitionTable() {}
 
-  /** Returns the least size of the disk in bytes, or 0 if it has no MBR and no GPT. */
+  /** Returns the minimum disk size in bytes that the partition table requires, or 0 if there is no MBR or GPT. */
   static long diskBytes(BoundedImageReader disk) throws IOException, ImageRefusedException {
     if (!disk.has(SIGNATURE, "U\u00aa")) {
       return 0;

@@ -177,7 +177,7 @@ public final class QemuImg {
       Sandbox.kill(process);
     }
     if (process.exitValue() == ENDED_BY_CTRL_C) {
-      // Ctrl-C interrupts qemu-img and this process. Give this process time to notice it, too.
+      // Ctrl-C killed qemu-img. Wait for the same signal to interrupt this thread.
       TimeUnit.SECONDS.sleep(1);
     }
     if (process.exitValue() != 0) {

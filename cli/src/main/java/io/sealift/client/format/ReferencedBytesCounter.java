@@ -18,7 +18,7 @@ final class ReferencedBytesCounter {
   private final long fileBytes;
   private long plainBytes;
   private long compressedParts;
-  // A hashed bit set that estimates the number of distinct offsets of compressed parts.
+  // One bit per hashed offset of a compressed cluster. The bit count estimates the number of distinct offsets.
   private final BitSet compressedPlaces = new BitSet();
 
   ReferencedBytesCounter(long fileBytes) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * it cannot change its input. Confined to one thread.
  */
 final class Sandbox implements AutoCloseable {
-  /** Path under which the program writes its output. */
+  /** The output path as the sandboxed program sees it. */
   static final String OUTPUT = "/dev/fd/1";
 
   private static final String INPUT = "/input";
@@ -112,7 +112,7 @@ final class Sandbox implements AutoCloseable {
         .map("bwrap does not work here (%s)"::formatted);
   }
 
-  /** Path under which the program finds its input. */
+  /** Returns the input path as the sandboxed program sees it. */
   String input() {
     return input;
   }
@@ -122,11 +122,9 @@ final class Sandbox implements AutoCloseable {
     return served.isPresent();
   }
 
-  /**
-   * Starts the program. The caller reads its standard error and ends it.
-   *
-   * @param command begins with an absolute path
-   * @param output this file is emptied
+  /** Starts the program. The caller must read its standard error and terminate the process.
+   * @param command the program's absolute path, followed by its arguments
+   * @param output the file for standard output, which is truncated first
    */
   Process start(List<String> command, Path output, long memoryBytes, long outputBytes)
       throws IOException, InterruptedException {

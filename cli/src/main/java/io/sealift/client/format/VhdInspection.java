@@ -40,8 +40,7 @@ final class VhdInspection {
         type != FIXED && type != DYNAMIC,
         "only fixed and dynamic disks can be imported, not differencing disks");
     refuseIf(sizeBytes < 1 || sizeBytes % SECTOR_BYTES != 0, "the disk's size is wrong");
-    // The disk type must agree with the start of the file, because other programs prefer a footer
-    // copy found there.
+    // Only a dynamic VHD may start with a copy of its footer. Refuse a mismatch, because other programs would read the file differently.
     refuseIf((type == DYNAMIC) != isDynamic(file), "its footer and the start of the file differ");
     if (type == FIXED) {
       refuseIf(file.size() - FOOTER_BYTES < sizeBytes, "the file is shorter than the disk");

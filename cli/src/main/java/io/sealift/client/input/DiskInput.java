@@ -43,9 +43,7 @@ public sealed interface DiskInput {
     }
   }
 
-  /**
-   * The name without a directory. Standard input has none, nor has a URL that ends with a slash.
-   */
+  /** Returns the file name without its directory. Empty for standard input, and for a URL that ends with a slash. */
   Optional<String> fileName();
 
   /**

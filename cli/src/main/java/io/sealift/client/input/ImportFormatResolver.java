@@ -26,10 +26,7 @@ import java.util.Optional;
 public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsTruncated) {
   private static final String AS_RAW = "--format raw if its bytes are the disk";
 
-  /**
-   * Returns the rules for a data disk. They ignore {@code --format}, which is usually meant for the
-   * system disk, if the file is an OVA or its extension matches its content.
-   */
+  /** Returns the resolver for a data disk. It ignores {@code --format} if the file is an OVA or its extension matches its content, because that option usually refers to the system disk. */
   ImportFormatResolver ofDataDisk(String shown, Optional<FileKind> kind) {
     Optional<ImageFormat> named = ImageFormat.ofFileName(Compression.unpackedName(shown));
     boolean agrees =
@@ -40,7 +37,7 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
         : this;
   }
 
-  /** Returns the compression to unpack. Standard input has no name, so its content decides. */
+  /** Returns the compression format of the file named {@code shown}, if it must be decompressed. For standard input, the format is detected from the content alone. */
   Optional<Compression> compression(String shown, Optional<FileKind> kind) throws CommandFailure {
     Optional<Compression> content = kind.flatMap(Compression::of);
     Optional<Compression> named = Compression.ofFileName(shown);
@@ -82,7 +79,7 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
     return Compression.unpackedName(shown).toLowerCase(Locale.ROOT).endsWith(".ova");
   }
 
-  /** Returns the format of an unpacked file with one disk. */
+  /** Determines the format of a decompressed, single-disk image file named {@code shown}. */
   ImageFormat formatOf(String shown, Optional<FileKind> kind) throws CommandFailure {
     if (shown.matches("(?is).*\\.(ovf|mf)") && format.isEmpty()) {
       throw CommandFailure.refused(

@@ -46,7 +46,7 @@ public final class ImportWorkspace implements AutoCloseable {
    * Prepares a workspace, which creates its files on demand.
    *
    * @param maxUnpackedBytes the limit for the total decompressed size of all files, including zeros
-   * @param notes takes lines for people
+   * @param notes receives messages for the user
    */
   public ImportWorkspace(
       Path directory, long maxUnpackedBytes, ProgressDisplay display, UserMessages notes) {
@@ -56,7 +56,7 @@ public final class ImportWorkspace implements AutoCloseable {
     this.notes = notes;
   }
 
-  /** Fills an array, and returns the number of its bytes that it filled; 0 at the end. */
+  /** Reads bytes into an array, and returns the number of bytes read, or 0 at the end of the input. */
   @FunctionalInterface
   interface ChunkReader {
     int next(byte[] into) throws IOException, ImageRefusedException;
@@ -70,7 +70,7 @@ public final class ImportWorkspace implements AutoCloseable {
     display.note(() -> notes.warn(TextSanitizer.of(text)));
   }
 
-  /** Opens parts of files as one stream, and shows its progress under this name and state. */
+  /** Opens the file ranges as one stream. Reading it reports progress, labelled with {@code name} and {@code state}. */
   InputStream read(List<DiskFileRange> parts, String name, String state) {
     long total = ConcatenatedInputStream.sizeBytes(parts);
     return new ConcatenatedInputStream(
@@ -147,10 +147,8 @@ public final class ImportWorkspace implements AutoCloseable {
     return new DiskFileRange(path, 0, size);
   }
 
-  /**
-   * Returns a file that starts with the raw disk. This is the image's own file, if possible.
-   *
-   * @param sizeBytes at least the size of the image's disk. The rest is zeros
+  /** Converts the image to a raw file and returns its path. Returns the original file if no conversion or padding is needed.
+   * @param sizeBytes the size to pad the disk to with zeros; at least the disk's own size
    */
   Path raw(InspectedImage image, String name, long sizeBytes)
       throws IOException, InterruptedException, ImageRefusedException {

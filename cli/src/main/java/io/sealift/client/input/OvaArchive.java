@@ -41,7 +41,7 @@ final class OvaArchive {
   private final OvfDescription description;
   private final boolean hasManifest;
 
-  /** The disks in order, each with the names of its chunks or of its one file. */
+  /** Maps each disk, in order, to the names of the archive entries that hold its data. */
   private final Map<VirtualDisk, List<String>> disks = new LinkedHashMap<>();
 
   /**
@@ -75,10 +75,7 @@ final class OvaArchive {
     }
   }
 
-  /**
-   * Removes the common folder from the names, because {@code tar cf vm.ova vm/} puts all files into
-   * one.
-   */
+  /** Strips the top-level folder that all entry names share, as in an archive created by {@code tar cf vm.ova vm/}. */
   private static Map<String, DiskFileRange> withoutFolder(Map<String, DiskFileRange> all) {
     String folder =
         all.keySet().stream()
@@ -192,7 +189,7 @@ final class OvaArchive {
     return names;
   }
 
-  /** Returns the name of a file, or the names of its chunks. Empty if the archive has neither. */
+  /** Returns the archive entries that store the named file: the file itself, or its chunks. Empty if the file is missing. */
   private List<String> stored(String name) {
     return files.containsKey(name)
         ? List.of(name)

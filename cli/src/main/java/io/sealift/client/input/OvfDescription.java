@@ -30,7 +30,7 @@ final class OvfDescription {
   private static final List<String> PREFIXES = List.of("", "kilo", "mega", "giga", "tera");
   private static final Pattern DISK_RESOURCE = Pattern.compile("(?:ovf:)?/disk/(.+)");
 
-  /** The resource types "disk drive" and "logical disk". */
+  /** The OVF {@code ResourceType} codes for "disk drive" and "logical disk". */
   private static final Set<String> HARD_DISKS = Set.of("17", "31");
 
   private final List<XmlElement> elements;
@@ -57,7 +57,7 @@ final class OvfDescription {
   /**
    * The file of a disk.
    *
-   * @param sizeBytes of all chunks together, as they are stored
+   * @param sizeBytes the file's stored size, summed over all its chunks
    */
   record FileReference(String href, Optional<Long> sizeBytes, boolean isGzip, boolean isChunked) {}
 
@@ -160,7 +160,7 @@ final class OvfDescription {
         .findFirst();
   }
 
-  /** Whether VMware or VirtualBox name the guest as Windows or as Linux. Empty for other names. */
+  /** Returns true if the OVF declares a Windows guest, false for a Linux guest, and otherwise empty. */
   Optional<Boolean> isWindows() {
     return Stream.concat(
             named("OperatingSystemSection").flatMap(system -> system.attribute("osType").stream()),

@@ -28,7 +28,7 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 final class TarIndex {
   private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
 
-  /** The most header bytes of one entry that Commons Compress gets, which bounds its memory use. */
+  /** The maximum size of one entry's headers. It bounds the memory that Commons Compress uses to parse them. */
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final int MAX_FILES = 2_000;

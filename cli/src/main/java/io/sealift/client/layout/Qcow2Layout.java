@@ -36,8 +36,7 @@ public final class Qcow2Layout implements ExportFileLayout {
 
   private final long diskBytes;
 
-  // For each L2 table: its index in the L1 table, its used entries, and the data clusters before
-  // it.
+  // Parallel arrays with one element per L2 table: its index in the L1 table, its used entries, and the number of data clusters that precede it.
   private final int[] tableIndexes;
   private final List<BitSet> tables;
   private final int[] clustersBefore;

@@ -128,10 +128,7 @@ public final class NbdClient {
         : "";
   }
 
-  /**
-   * Reports the ranges that may have data, from a position within the disk on. A hole counts as
-   * data unless the server says that it is zeros.
-   *
+  /** Passes the ranges that may hold data to {@code data}, starting at {@code position}. Skips a range only if the server reports that it reads as zeros.
    * @return the end of the examined part, which is after the position
    */
   public long findData(long position, RangeConsumer data) throws IOException {

@@ -14,12 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One client of the server. One thread receives its requests, and workers answer them in any order.
- * Each worker needs a buffer. If other clients hold all buffers of the shared pool, a single worker
- * continues with a small buffer of this connection. So no client waits for another one. Any thread
- * may close it.
- */
+/** Serves one NBD client. One thread reads requests, and worker threads reply in any order, using buffers from a shared pool. If the pool is exhausted, one worker continues with a small private buffer, so clients never block each other. Any thread may close the connection. */
 final class NbdConnection {
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdConnection.class);
 
@@ -120,10 +115,7 @@ final class NbdConnection {
     }
   }
 
-  /**
-   * Takes a request or retires the worker atomically, so that no request waits for a worker that is
-   * about to end.
-   */
+  /** Returns the next queued request, or retires the calling worker and returns null. This is atomic, so that no request is left waiting for an exiting worker. */
   private synchronized @Nullable NbdRequest nextOrRetire() {
     if (waiting.isEmpty()) {
       retire();

@@ -112,7 +112,7 @@ final class NbdReplyWriter {
     while (position < request.end()) {
       Extent extent = extentAt(position);
       if (extent.hole()) {
-        // Read one byte, so that revoked access also fails for holes.
+        // Read one byte to trigger the permission check, even if the requested range is a hole.
         export.read(position, data, 0, 1);
         startChunk(NbdProtocol.REPLY_TYPE_OFFSET_HOLE, extent.end() == request.end());
         message.putLong(position).putInt((int) (extent.end() - position));

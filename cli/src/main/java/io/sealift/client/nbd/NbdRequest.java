@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * @param length in bytes, from 0 to 2^32 - 1
  */
 record NbdRequest(short flags, short type, long cookie, long position, long length) {
-  /** Receives a request. Drops the data of a write. */
+  /** Reads the next NBD request. The payload of a write request is discarded. */
   static NbdRequest receive(NbdMessageChannel wire) throws IOException {
     ByteBuffer bytes = wire.receive(NbdProtocol.REQUEST_BYTES);
     NbdMessageChannel.require(bytes.getInt() == NbdProtocol.REQUEST_MAGIC, "not a request");

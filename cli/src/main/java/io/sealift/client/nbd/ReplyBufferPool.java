@@ -19,9 +19,7 @@ final class ReplyBufferPool {
   private final Deque<Buffer> free = new ArrayDeque<>();
   private int taken;
 
-  /**
-   * The memory for one request. A longer reply passes through it in pieces. One thread at a time.
-   */
+  /** The reply buffer of one NBD request. A reply larger than the buffer is sent in pieces. Not thread-safe. */
   static final class Buffer {
     private static final int HEADER_BYTES = 32;
     final byte[] data;

@@ -28,10 +28,7 @@ import org.jspecify.annotations.Nullable;
  * another agent or snapshot when needed. Safe for use by many threads.
  */
 final class AgentBlockSource implements BlockSource, AutoCloseable {
-  /**
-   * How many failed tries cause no warning, because an expired ticket or an agent's restart causes
-   * a few.
-   */
+  /** The number of failed attempts tolerated before warning the user. An expired ticket or an agent restart normally causes a few. */
   private static final int SILENT_TRIES = 3;
 
   /**
@@ -111,7 +108,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
     }
   }
 
-  /** Drops the cached blocks, unless an agent can still open the disk. */
+  /** Checks that an agent can still serve the disk, and drops the disk's cached blocks if not. */
   private void confirmCache() throws InterruptedException {
     try {
       use(way -> way.agent().hashes(way.disk()));

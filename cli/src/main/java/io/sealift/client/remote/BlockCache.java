@@ -105,7 +105,7 @@ final class BlockCache {
     return find(disk, block).filter(entry -> entry.wasRead).isPresent();
   }
 
-  /** Stores a block that has arrived, in an array of this size. */
+  /** Fills a placeholder entry with a downloaded block, copying it into an array of {@code size} bytes. */
   void fill(Entry entry, int size, CheckedBlock block) {
     byte[] plain = makeRoom(size);
     System.arraycopy(block.plain(), 0, plain, 0, block.length());

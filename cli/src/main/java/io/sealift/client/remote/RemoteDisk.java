@@ -21,19 +21,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * A disk in a region, which can be read at any position. Holes cost no request, and readers of one
- * block share a request. Safe for use by many threads.
- *
- * <p>A read waits during an outage, without a limit. It fails with {@code TICKET_REFUSED} after a
- * right was withdrawn, with {@code SOURCE_CORRUPT} at a damaged block, and with {@code CANCELLED}
+/** Provides random access to a disk stored in a region. Holes are read without a network request, and concurrent reads of one block share a request. Thread-safe.
+ * <p>A read waits during an outage, without a limit. It fails with {@code TICKET_REFUSED} after access was revoked, with {@code SOURCE_CORRUPT} at a damaged block, and with {@code CANCELLED}
  * at an interrupt.
  */
 public final class RemoteDisk implements FileDisk.SparseFile {
-  /**
-   * The parallel fetches for one disk. This is below an agent's limit for an access key, so that a
-   * stalled host cannot take all slots.
-   */
+  /** The maximum number of parallel fetches per disk. It is below the agent's limit per access key, so that one stalled host cannot use up that limit. */
   private static final int CONNECTIONS = 4;
 
   /** The maximum number of read-ahead requests for a sequential reader. */
@@ -133,10 +126,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     }
   }
 
-  /**
-   * Waits for a block's fetch, and returns its error. Times out after a second, so that the reader
-   * can recheck its permission.
-   */
+  /** Waits up to one second for a block to be fetched, and returns the error if the fetch failed. The short timeout lets the caller recheck its read permission. */
   private static Optional<IOException> await(BlockCache.Entry entry) throws InterruptedException {
     try {
       return entry.ended().get(1, TimeUnit.SECONDS);
@@ -190,10 +180,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     return count;
   }
 
-  /**
-   * Starts one request for the uncached blocks among {@code count} blocks from {@code first},
-   * within one segment. Returns the first block's cache entry.
-   */
+  /** Requests the uncached blocks in the range {@code [first, first + count)}, stopping at the end of the segment. Returns the cache entry of the first requested block. */
   private BlockCache.Entry request(int first, int count, int aheadBytes) {
     int segment = (int) ((long) first * blockBytes / geometry.segmentSizeBytes());
     int start = (int) geometry.firstBlock(segment);
@@ -230,8 +217,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      // Report the error only for the first missing block. Readers of the others request them
-      // again.
+      // Fail only the first missing block. Threads waiting for later blocks request them again.
       for (BlockCache.Entry entry : missing) {
         cache.giveUp(entry, entry == missing.peek() ? Optional.of(problem) : Optional.empty());
       }

@@ -4,7 +4,7 @@ import io.sealift.runtime.config.ByteSize;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Bytes, rates and times as people read them. */
+/** Formats sizes, rates and durations in human-readable form. */
 public final class QuantityFormat {
   private static final long[] TIME_UNITS = {86_400, 3_600, 60, 1};
   private static final String[] TIME_NAMES = {"d", "h", "min", "s"};

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public record UserMessages(Consumer<String> lines, Consumer<String> warnings)
     implements Consumer<String> {
 
-  /** Sends lines and warnings to the same receiver. */
+  /** Creates an instance that sends both ordinary messages and warnings to {@code all}. */
   public static UserMessages to(Consumer<String> all) {
     return new UserMessages(all, all);
   }

@@ -79,10 +79,8 @@ public final class KnownSitesCache {
     return ClientCodec.file(file, CachedSites.class).readOrEmpty();
   }
 
-  /**
-   * Deletes the cache file of a saved login, which {@code context} gives as {@code SEALIFT_*}
-   * variables.
-   */
+  /** Deletes the cache file of a saved login.
+ * @param context the login's {@code SEALIFT_*} variables */
   public static void delete(Map<String, String> environment, Map<String, String> context)
       throws IOException {
     Optional<Path> file =
@@ -182,10 +180,7 @@ public final class KnownSitesCache {
     }
   }
 
-  /**
-   * Merges a coordinator's response into the cache. Keeps the agents of removed regions, so that
-   * their VMs still start, and the old signing keys of lagging sites.
-   */
+  /** Merges a coordinator's site list into the cache. Agents of removed regions are kept, so that VMs there can still start. Old signing keys are kept for sites that have not caught up yet. */
   static CachedSites merge(Optional<CachedSites> old, SitesJson answer) {
     Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
     for (SavedSite site : old.map(CachedSites::sites).orElse(List.of())) {

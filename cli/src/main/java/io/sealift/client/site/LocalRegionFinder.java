@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 
-/** The region where a command runs. Finding it needs no coordinator. */
+/** Determines which region this machine belongs to, without contacting a coordinator. */
 public final class LocalRegionFinder {
   private static final Path PACKAGE_SETTINGS = Path.of("/etc/sealift");
 
   private LocalRegionFinder() {}
 
-  /** Returns the only region that the access key can use, or else that of this machine's agent. */
+  /** Picks the local region: the only element of {@code usable} if there is just one, otherwise the region of the agent on this machine. */
   public static Optional<String> among(List<String> usable, ApiClient client) {
     if (usable.size() == 1) {
       return Optional.of(usable.get(0));

@@ -91,9 +91,7 @@ public final class SiteClient {
     return false;
   }
 
-  /**
-   * Returns the region, if the site accepts the access key.
-   *
+  /** Checks that the site accepts the access key, and returns the site's region.
    * @throws RestFailure if the site refuses the access key
    */
   public String check() throws IOException, InterruptedException {

@@ -45,10 +45,7 @@ record SiteConnection(
   private static final int MAX_ANSWER_BYTES = 8 << 10;
   private static final int MAX_LIST_BYTES = 128 << 20;
 
-  /**
-   * Authenticates an agent, and answers its challenge only if the agent's saved key has signed its
-   * TLS certificate.
-   */
+  /** Performs mutual authentication with an agent. First verifies the agent's TLS certificate with the cached agent key, and only then answers the agent's challenge. */
   static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key, Proxies proxies)
       throws IOException, InterruptedException {
     List<DialRoute> left =
@@ -91,7 +88,7 @@ record SiteConnection(
     try {
       greeting = send(call, HostApi.GREET, new byte[0]);
     } catch (RestFailure e) {
-      // The peer is not authenticated yet, so its refusal must not count as the site's.
+      // Throw a plain IOException: the peer is not authenticated yet, so its error must not be trusted as a refusal by the site.
       throw new IOException("it does not greet: " + e.reason(), e);
     }
     String shown = LeafCertificateTrust.sha256(call.connection().certificate());

@@ -85,9 +85,7 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
         PART_OF_ID.matcher(text).matches() ? Optional.empty() : name, Optional.empty());
   }
 
-  /**
-   * Finds the image that a name, an id or the beginning of an id means.
-   *
+  /** Finds an image by name, id or id prefix.
    * @throws RestFailure with status 404 unless exactly one image matches
    */
   public SiteImage find(String text) throws RestFailure {
@@ -115,8 +113,7 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(entry -> entry.image().owner().value().equals(owner))
-        // A name without an account prefix must match the caller's own image. The cached account id
-        // may be wrong, so also require the encryption key's name, which only owners see.
+        // A name without an account prefix matches only the caller's own images. Recognize them by keyName, which only the owner sees, because the cached account id may be wrong.
         .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
         .filter(entry -> entry.image().name().equals(name.name()))
         .filter(entry -> isVersion(name, entry))
@@ -139,10 +136,8 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     return name.digest().isEmpty() && name.version().orElse("latest").equals("latest");
   }
 
-  /**
-   * Builds the result of looking up the name or id {@code text}, in the same form as a
-   * coordinator's, but without copies in other regions.
-   */
+  /** Wraps a site's image in the same lookup result that a coordinator returns, omitting copies in other regions.
+ * @param text the name or id that was looked up */
   static ImageFound found(String text, SiteImage entry) {
     ImageJson image = entry.image();
     Optional<String> notice = Optional.empty();

@@ -27,16 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
-/**
- * Routes a host's requests to its site or to the head office. The site serves all requests that it
- * can grant. Others go to the head office; if that is unreachable, the site's refusal is final. No
- * method holds a lock while it waits for the head office. Thread-safe.
- */
+/** Sends a host's requests to its local site first, and falls back to the head office if the site cannot serve them. If the head office is unreachable, the site's refusal stands. Thread-safe; no lock is held while waiting for the head office. */
 public final class SiteRequestRouter {
-  /**
-   * The timeout for listing the sites. It includes the coordinator's wait of up to 3 seconds for
-   * them to catch up.
-   */
+  /** The timeout for listing the sites. It allows for the coordinator waiting up to 3 seconds for lagging sites before it responds. */
   private static final Duration REFRESH_LIMIT = Duration.ofSeconds(8);
 
   private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -66,8 +59,7 @@ public final class SiteRequestRouter {
   /**
    * Reads the saved sites, and sends nothing yet.
    *
-   * @param notes gets a line when an answer comes from a site without contact to the head office;
-   *     on any thread
+   * @param notes receives a message when a responding site is cut off from the head office; may be called on any thread
    */
   public SiteRequestRouter(ApiClient client, Map<String, String> environment, UserMessages notes) {
     this.client = client;
@@ -266,8 +258,7 @@ public final class SiteRequestRouter {
     try {
       SiteClient site = require(region);
       A answer = question.ask(site);
-      // Refresh a day-old site cache only on the first request, so that a running image server does
-      // not depend on the head office.
+      // Do the daily refresh of the site cache only on this process's first request, so that later requests never wait for the head office.
       if (!hasAnswered.getAndSet(true) && !site.isAlone() && saved.claimRefresh()) {
         var unused = learnsOf(region);
       }
@@ -357,10 +348,7 @@ public final class SiteRequestRouter {
     return answering.stream().findFirst().orElseThrow(() -> problem);
   }
 
-  /**
-   * Adds to a site's error that the head office, which might have granted the request, is
-   * unreachable.
-   */
+  /** Appends a note to the site's error, saying that the head office could not be reached. */
   private IOException standing(IOException refusal, IOException problem) {
     String more = "; and no cluster answers at " + client.endpoint();
     return refusal instanceof RestFailure answer

@@ -123,9 +123,7 @@ public final class AgentClient {
     void on(SealedChannel channel) throws FailureException;
   }
 
-  /**
-   * Sends the blocks of one segment that the agent asks for, until it has stored all durably.
-   *
+  /** Uploads one segment, sending only the blocks that the agent requests. Returns once the agent has stored the segment durably.
    * @param stored receives the number of plain bytes of the segment that the agent has written
    */
   void upload(

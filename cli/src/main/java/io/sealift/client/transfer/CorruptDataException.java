@@ -1,9 +1,6 @@
 package io.sealift.client.transfer;
 
-/**
- * Bytes or hashes do not match their digest, or the agent says that its store is damaged. Only
- * another copy can help.
- */
+/** Thrown if downloaded data does not match its digest, or the agent reports a damaged store. The caller must read from another copy of the image. */
 public final class CorruptDataException extends TransferRefusedException {
   CorruptDataException(String reason) {
     super(reason);

@@ -32,10 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/**
- * Downloads one disk of an image, once: to a file, a block device or a stream. One thread calls its
- * methods, and also gets the reports of progress.
- */
+/** A single-use download of one disk to a file, a block device or a stream. Not thread-safe; progress is reported on the calling thread. */
 public final class DiskDownload {
   private final int number;
 
@@ -82,7 +79,7 @@ public final class DiskDownload {
     return geometry.sizeBytes();
   }
 
-  /** Returns the checked list of segments. Only this list says where the disk has zeros. */
+  /** Returns the disk's segment hashes, verified against its digest. They are the only trusted record of which parts of the disk are empty. */
   public DiskHashes hashes(TransferProgress progress) throws IOException, InterruptedException {
     if (list.isEmpty()) {
       transfers.run(
@@ -94,10 +91,7 @@ public final class DiskDownload {
     return list.orElseThrow();
   }
 
-  /**
-   * Checks that the disk, block and segment sizes that the cluster first stated match those of the
-   * digest-verified segment list.
-   */
+  /** Checks that the disk geometry announced by the cluster matches the geometry in the verified hashes. */
   private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
     if (!checked.geometry().equals(geometry)) {
       throw new TransferRefusedException(
@@ -119,7 +113,7 @@ public final class DiskDownload {
    * Downloads the disk's missing segments into a partial export file, and syncs the file. Bytes of
    * an earlier export stay only if their segment matches the digest.
    *
-   * @param replaced if this file exists, equal blocks are taken from it
+   * @param replaced the file that the export will replace; if it exists, its matching blocks are reused
    * @throws LocalFileException if the file cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
    */
@@ -247,7 +241,7 @@ public final class DiskDownload {
         progress::retrying);
   }
 
-  /** Returns true if the file contains the correct segment. Otherwise, leaves only zeros there. */
+  /** Verifies a segment of the partial file. Returns true if it is intact; otherwise zeroes the segment and returns false. */
   private boolean keepOrErase(PartialExportFile part, Disk present, int segment)
       throws IOException, FailureException {
     if (part.contains(segment)) {
@@ -275,7 +269,7 @@ public final class DiskDownload {
     return continues && received.get() == 0 ? "checking" : "receiving";
   }
 
-  /** Whether a finished segment of an earlier export had to be received again. */
+  /** Whether a resumed export found a damaged segment in its partial file, and downloaded it again. */
   public boolean foundDamage() {
     return damaged;
   }

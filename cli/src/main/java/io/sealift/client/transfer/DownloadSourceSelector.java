@@ -27,17 +27,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Asks the site, or else the head office, where to read one image. After the site has sent wrong
- * data, the head office may know another copy. Thread-safe.
- */
+/** Chooses the agent to download an image from, asking the local site first and then the head office. If the site serves corrupt data, asks the head office for another copy. Thread-safe. */
 public final class DownloadSourceSelector implements TransferOffer.Source {
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
-  /**
-   * The minimum time between mismatch reports for a snapshot, since a VM may retry a corrupt block
-   * endlessly. One report is not enough, because verifying the image clears earlier reports.
-   */
+  /** The minimum interval between reports of the same corrupt snapshot, which a VM may reread endlessly. Reports are repeated because verifying the image clears them. */
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final SiteRequestRouter sites;
@@ -74,10 +68,7 @@ public final class DownloadSourceSelector implements TransferOffer.Source {
     this.warnings = warnings;
   }
 
-  /**
-   * Makes later lookups try the head office before the site, until the head office is unreachable
-   * or directs the download to the image's own region.
-   */
+  /** Makes later lookups ask the head office before the site. The preference ends when the head office is unreachable, or itself points to the image's own region. */
   public void preferOffice() {
     prefersOffice = true;
   }
@@ -141,11 +132,7 @@ public final class DownloadSourceSelector implements TransferOffer.Source {
     }
   }
 
-  /**
-   * Whether the error is permanent. A site's "not found" counts as temporary if the head office is
-   * unreachable and the site has not been serving the image, because the site may not know a new
-   * copy yet.
-   */
+  /** Whether retrying after this error is pointless. A site may not know a new image yet, so its "not found" is retryable while the head office is unreachable, unless the site was already serving the image. */
   public boolean isFinal(IOException problem) {
     return problem instanceof RestFailure failure
         && failure.isFinalRefusal()

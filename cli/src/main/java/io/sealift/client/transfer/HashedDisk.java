@@ -36,10 +36,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
-/**
- * A local disk that was read once for its digest and its sketch. It keeps the hashes of its blocks
- * as far as the memory allows, and computes the others again. Thread-safe.
- */
+/** A local disk together with its computed digest and similarity sketch. Block hashes are cached up to a memory limit, and recomputed on demand beyond it. Thread-safe. */
 public final class HashedDisk {
   private static final long SHOW_MILLIS = 200;
 

@@ -19,11 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Uploads the disks of an image to an agent of its region. Segments that the image already has are
- * not sent again. Such segments cannot come from a different file, because the job fixes the
- * digests of the disks.
- */
+/** Uploads an image's disks to an agent of the target region, skipping segments that were already uploaded. Resuming is safe, because the import job pins each disk's digest. */
 public final class ImageUpload {
   /**
    * The heap budget for indexing the older versions against which patches are computed. The patch
@@ -63,9 +59,7 @@ public final class ImageUpload {
     this.transfer = transfer;
   }
 
-  /**
-   * Uploads the disks. Returns when the coordinator knows every segment that holds data.
-   *
+  /** Uploads the disks, and returns once the coordinator has recorded every non-empty segment.
    * @throws LocalFileException if a disk cannot be read, or has changed
    * @throws RegionFullException if the region's store is full
    * @throws TransferRefusedException if the agent refuses a segment permanently
@@ -119,7 +113,7 @@ public final class ImageUpload {
     }
   }
 
-  /** Returns the segments with data that the coordinator does not know yet. */
+  /** Returns the non-empty segments that the coordinator has not yet recorded as uploaded. */
   private List<SegmentTransferRunner.SegmentRef> missing(TransferOffer offer) throws IOException {
     if (!offer.disks().stream()
         .map(TransferOffer.OfferedDisk::geometry)
@@ -151,7 +145,7 @@ public final class ImageUpload {
     return bytes;
   }
 
-  /** The bytes that have crossed the link for blocks, also in attempts that were interrupted. */
+  /** Returns the number of bytes sent over the network for blocks, including interrupted attempts. */
   public long sentBytes() {
     return sent.get();
   }

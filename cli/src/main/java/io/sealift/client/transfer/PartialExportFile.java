@@ -120,8 +120,7 @@ public final class PartialExportFile implements AutoCloseable {
     FileChannel state = lock(file);
     boolean begun = state.size() > 0;
     try {
-      // Refuse an existing data file if the state file is empty: an export writes its state first,
-      // so it cannot have created this file.
+      // An export always writes its state file first. So a data file without state belongs to someone else, and must not be overwritten.
       if (!begun && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw taken(file);
       }
@@ -247,7 +246,7 @@ public final class PartialExportFile implements AutoCloseable {
     }
   }
 
-  /** Writes the format's metadata and padding; also on resume, since no digest covers them. */
+  /** Writes the file format's metadata and padding. A resumed export rewrites both, because it cannot verify them against a digest. */
   void writeFrame() throws LocalFileException {
     layout.writeHead(this::writeAt);
     long start = layout.paddingStart();
@@ -258,7 +257,7 @@ public final class PartialExportFile implements AutoCloseable {
     return done.containsKey(segment);
   }
 
-  /** Whether no segment is recorded. At the start, this means that the file is new. */
+  /** Whether no segment has been recorded as finished, as is the case for a new export. */
   synchronized boolean isEmpty() {
     return done.isEmpty();
   }

@@ -33,13 +33,10 @@ final class SegmentTransferRunner {
   private static final int MAX_ATTEMPTS = 100;
   private static final int FEW_ATTEMPTS = 4;
 
-  /** How many failed attempts cause no warning, because an agent's restart causes one or two. */
+  /** The number of failed attempts tolerated before warning the user. An agent restart normally causes one or two. */
   private static final int SILENT_ATTEMPTS = 2;
 
-  /**
-   * How long failures cause no warning. It is below the connect timeout, so that a firewalled port
-   * is reported after the first attempt.
-   */
+  /** The grace period before failures cause a warning. It is shorter than the connect timeout, so that a firewalled port is reported after the first attempt. */
   private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
 
   /**
@@ -66,9 +63,7 @@ final class SegmentTransferRunner {
     this(first, offers, connections, timeout, MAX_ATTEMPTS);
   }
 
-  /**
-   * Creates the transfers with a custom retry limit.
-   *
+  /** Creates a runner with a custom retry limit.
    * @param maxAttempts the most failures of one segment in a row, without progress between them
    */
   SegmentTransferRunner(
@@ -96,7 +91,7 @@ final class SegmentTransferRunner {
    * Transfers the given segments in parallel. Calls {@code show} regularly on the calling thread,
    * and {@code retrying} once when segments begin to fail again and again.
    *
-   * @param show returns the bytes that are done, also those of unfinished segments
+   * @param show returns the number of bytes transferred so far, including partial segments
    */
   void run(
       List<SegmentRef> pieces, TransferAction mover, LongSupplier show, Consumer<String> retrying)
@@ -188,15 +183,12 @@ final class SegmentTransferRunner {
         // transfers.
         retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
-        // Reset the attempt count if any progress was recorded since the previous failure, even
-        // during the backoff. So a link may drop any number of times while data still arrives.
+        // Reset the attempt count if data has arrived since the previous failure, so that a flaky link is retried for as long as the transfer makes progress.
         long success = lastSuccess.get();
         attempt = success == successBefore ? attempt + 1 : 1;
         successBefore = success;
         attempt = e instanceof ServiceOutageException && !hasStoodFor(BUSY_TIMEOUT) ? 0 : attempt;
-        // Give up early on TLS errors, which refetching the agent's certificate hash should have
-        // fixed, and on a full store, which
-        // needs an operator.
+        // Count the errors that retries rarely fix, to give up on them early: TLS failures and a full store.
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
         if (hopeless == FEW_ATTEMPTS
             || (e instanceof ProxyException proxy && proxy.isRefusal())

@@ -126,10 +126,7 @@ public record TransferOffer(
     }
   }
 
-  /**
-   * Parses a transfer mode from the API. An unknown one becomes {@code FULL}, which every setting
-   * allows.
-   */
+  /** Parses a transfer mode from the API. An unknown mode falls back to {@code FULL}, which is always allowed. */
   public static TransferMode transferOf(String word) {
     return Stream.of(TransferMode.values())
         .filter(mode -> mode.word().equals(word))

@@ -19,10 +19,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A publisher's SSH key. Only {@code ssh-keygen} reads it, which also asks for its passphrase or
- * uses {@code ssh-agent}. So Sealift never holds the private key. One thread uses it.
- */
+/** A publisher's SSH signing key. Sealift never holds the private key: {@code ssh-keygen} reads it, and prompts for the passphrase or uses {@code ssh-agent}. Not thread-safe. */
 public final class SigningKey {
   private static final Pattern LISTED = Pattern.compile("(\\d+) (SHA256:\\S+) .*\\((\\S+)\\)");
   private static final int LEAST_RSA_BITS = 2048;

@@ -2,10 +2,7 @@ package io.sealift.client.trust;
 
 import java.io.IOException;
 
-/**
- * An image is not the one that the user has asked for, or lacks a signature that the user requires.
- * Nothing of it was used.
- */
+/** Thrown when an image is not the one that the user requested, or lacks a required signature. None of the image's data has been used. */
 public final class UntrustedImageException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -44,9 +44,7 @@ public final class BlockHashes {
     this.hashes = hashes;
   }
 
-  /**
-   * Reads the result of {@link #encode}, which must name at least one block.
-   *
+  /** Decodes a non-empty list of hashes, in the format of {@link #encode}.
    * @throws MessageFormatException if the bitmap is malformed or empty, or if the number of hashes
    *     does not match it
    */
@@ -60,7 +58,7 @@ public final class BlockHashes {
     return new BlockHashes(blocks, Arrays.copyOfRange(encoded, bytes.position(), encoded.length));
   }
 
-  /** Returns the bitmap of the blocks, followed by their hashes. */
+  /** Serializes this list: a bitmap of the blocks that hold data, followed by their hashes. */
   public byte[] encode() {
     byte[] bitmap = blocks.encode();
     return ByteBuffer.allocate(bitmap.length + hashes.length).put(bitmap).put(hashes).array();

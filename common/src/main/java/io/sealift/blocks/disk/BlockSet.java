@@ -36,9 +36,7 @@ public final class BlockSet {
     return new BlockSet(geometry, segment, BlockBitmap.parse(bitmap, geometry.blocksIn(segment)));
   }
 
-  /**
-   * Reads the next bytes as the result of {@link #encode}, which must name at least one block.
-   *
+  /** Decodes a non-empty set from the buffer's next bytes, in the format of {@link #encode}.
    * @throws MessageFormatException if the bitmap is empty, or does not fit the segment
    */
   public static BlockSet decode(SnapshotGeometry geometry, int segment, ByteBuffer bytes)
@@ -110,7 +108,7 @@ public final class BlockSet {
     return new BlockSet(geometry, segment, left);
   }
 
-  /** Returns the first blocks: up to this size, but at least one if there is any. */
+  /** Returns the leading blocks that fit into {@code maxBytes}. The result has at least one block, unless this set is empty. */
   public BlockSet first(long maxBytes) {
     BitSet first = new BitSet();
     long bytes = 0;

@@ -20,12 +20,10 @@ public final class CheckedBlock implements AutoCloseable {
   private int length;
   private int frameLength;
 
-  /** Delivers the {@linkplain BlockCompression frame} of one block. */
+  /** Reads one block in its stored, usually {@linkplain BlockCompression compressed}, form. */
   @FunctionalInterface
   public interface FrameReader {
-    /**
-     * Reads the frame into the start of the array. Returns its length, or 0 if there is no frame.
-     *
+    /** Reads the block's stored, possibly compressed bytes into the start of the array. Returns their length, or 0 if the block is not available.
      * @throws FailureException if the frame cannot be read or decrypted, with the code of its disk
      *     or connection
      */
@@ -104,7 +102,7 @@ public final class CheckedBlock implements AutoCloseable {
     return frameLength < length;
   }
 
-  /** The frame is at the start of this array, which must not be kept or changed. */
+  /** Returns the internal array that starts with the block's stored, possibly compressed bytes. The caller must not keep or modify it. */
   public byte[] frame() {
     requireLoaded();
     return frame;

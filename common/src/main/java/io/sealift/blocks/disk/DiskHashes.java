@@ -19,11 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The segments of a disk that hold data, with their blocks and their hashes. The disk's digest is
- * the hash of this list. So a reader that has checked the list knows where the disk has zeros, and
- * can check the {@link BlockHashes} of any segment. Immutable.
- */
+/** Lists the hash and the non-zero blocks of each disk segment that holds data. The disk's digest is the hash of this list. After verifying the list, a reader knows where the disk has zeros, and can verify the {@link BlockHashes} of any segment. Immutable. */
 public final class DiskHashes {
   /**
    * The maximum length of the encoded list, in bytes. It is enough for an imported disk of 32 TiB
@@ -37,7 +33,7 @@ public final class DiskHashes {
   private final List<Segment> segments;
   private final DiskDigest digest;
 
-  /** The entry of one segment. It needs much less memory than the hashes of its blocks. */
+  /** One segment's hash and its set of non-zero blocks. The individual block hashes are omitted to save memory. */
   public static final class Segment {
     private final BlockSet blocks;
     private final byte[] hash;
@@ -77,9 +73,7 @@ public final class DiskHashes {
     this.digest = DiskDigest.of(sha256.digest(encode()));
   }
 
-  /**
-   * Reads the result of {@link #encode}. The caller must still {@link #require} its digest.
-   *
+  /** Decodes the output of {@link #encode}. The caller must still verify the result with {@link #require}.
    * @throws MessageFormatException if the list is truncated, or a segment is out of order or range
    */
   public static DiskHashes decode(SnapshotGeometry geometry, byte[] encoded)
@@ -104,7 +98,7 @@ public final class DiskHashes {
     return new DiskHashes(geometry, segments);
   }
 
-  /** Returns the number (4 bytes), the bitmap and the hash of each segment. */
+  /** Serializes this list. Each segment is written as its number (4 bytes), a bitmap of its non-zero blocks, and its hash. */
   public byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (Segment segment : segments) {
@@ -131,7 +125,7 @@ public final class DiskHashes {
     return Hashes.hmacSha256(Hashes.newSha256().digest(encode()), "sealift secret 1", purpose);
   }
 
-  /** Returns the blocks of each segment that holds data, in ascending order. */
+  /** Returns one set of non-zero blocks for each segment that holds data, in segment order. */
   public List<BlockSet> dataBlocks() {
     return segments.stream().map(segment -> segment.blocks).toList();
   }

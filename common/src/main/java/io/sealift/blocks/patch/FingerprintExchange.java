@@ -28,15 +28,13 @@ import java.util.TreeMap;
  * Requests do not depend on their connection, so a new connection can resume the exchange. The
  * formats call it a <em>survey</em>.
  *
- * <p>The <em>outline</em> comes first, and shows which blocks have changed. Fingerprints cost 0.3 %
- * of their blocks, which is too much for a small change of a large disk. So then the sender asks
- * only for those of the replaced blocks. Used by one thread at a time.
+ * <p>The sender first requests the <em>outline</em>, a checksum of each block, to find the changed blocks. If only a small part of the disk has changed, it requests fingerprints only for those blocks, because fingerprints take 0.3 % of the data's size. Used by one thread at a time.
  *
  * <pre>
  * question                               answer
  * "O" ‖ u32 first segment                u64 size of the disk, or 0 ‖ u32 next segment, or 0 ‖
- *                                        for each segment: u32 ‖ bitmap ‖ u32 mark of each block
- * "P" ‖ for each segment: u32 ‖ bitmap   the prints of these blocks
+ *                                        for each segment: u32 ‖ bitmap ‖ u32 checksum of each block
+ * "P" ‖ for each segment: u32 ‖ bitmap   the fingerprints of these blocks
  * </pre>
  */
 public final class FingerprintExchange implements AutoCloseable {
@@ -127,11 +125,7 @@ public final class FingerprintExchange implements AutoCloseable {
     return table;
   }
 
-  /**
-   * Returns the blocks of a segment that the receiver has at the same place. A patch must leave
-   * them out: the {@link #table} may lack their fingerprints, so their bytes would cross as new
-   * ones. Any thread may call this when the exchange is complete.
-   */
+  /** Returns the blocks of a segment that are unchanged in the receiver's older version. A patch must omit them: the {@link #table} may lack their fingerprints, so they would be sent in full. Any thread may call this when the exchange is complete. */
   public BitSet unchangedIn(int segment) {
     return Optional.ofNullable(unchanged.get(segment))
         .map(BlockSet::toBitSet)
@@ -245,10 +239,7 @@ public final class FingerprintExchange implements AutoCloseable {
     return (int) pages.hash(hashes.of(block), 0, BlockHash.LENGTH);
   }
 
-  /**
-   * Records the replaced and the equal blocks of a segment. The amount of replaced blocks that is
-   * recorded has a limit, so a receiver cannot exhaust the memory by claiming a large disk.
-   */
+  /** Records which blocks of a segment have changed and which are equal. Only a limited number of changed blocks is recorded, so a receiver cannot exhaust the sender's memory by claiming a large disk. */
   private void note(BlockSet replaced, BlockSet equal) {
     if (!replaced.isEmpty()
         && wantedBytes < OLD_BYTES_PER_CHANGED * newerBytes

@@ -76,7 +76,7 @@ public final class FingerprintTable implements AutoCloseable {
     Arrays.fill(key, (byte) 0);
   }
 
-  /** About the disk space that a table needs for this much data, in bytes. */
+  /** Estimates the size of the table's temporary file for {@code dataBytes} of disk data, in bytes. */
   public static long bytesFor(long dataBytes) {
     return dataBytes / PageHasher.BYTES * (2 * PageHasher.PRINT_BYTES + 1);
   }
@@ -93,10 +93,7 @@ public final class FingerprintTable implements AutoCloseable {
     return reuse;
   }
 
-  /**
-   * Reads these blocks of the older version, and adds them. Threads may add different blocks at
-   * once.
-   *
+  /** Reads these blocks of the older version, and adds their fingerprints to the table. Threads may add different blocks concurrently.
    * @throws FailureException with {@code FILE_REFUSED} if the temporary file cannot be written
    */
   public void add(BlockSet blocks, DeltaBase older, StopSignal stop) throws FailureException {
@@ -112,7 +109,7 @@ public final class FingerprintTable implements AutoCloseable {
     }
   }
 
-  /** Adds a block, unless the table has it. */
+  /** Stores a block's fingerprints, unless the table already contains them. */
   synchronized void add(int segment, int block, byte[] prints) throws FailureException {
     BitSet blocks = known.computeIfAbsent(segment, number -> new BitSet());
     if (blocks.get(block)) {
@@ -143,7 +140,7 @@ public final class FingerprintTable implements AutoCloseable {
         .toArray();
   }
 
-  /** The size of the blocks in the table, in bytes. */
+  /** Returns the total size of the disk blocks that have fingerprints in this table, in bytes. */
   public synchronized long dataBytes() {
     return known.values().stream().mapToLong(BitSet::cardinality).sum() * geometry.blockSizeBytes();
   }
@@ -193,7 +190,7 @@ public final class FingerprintTable implements AutoCloseable {
         cause);
   }
 
-  /** Deletes the file. */
+  /** Deletes the temporary file that holds the fingerprints. */
   @Override
   public synchronized void close() {
     cipher.close();

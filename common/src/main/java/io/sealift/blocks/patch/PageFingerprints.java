@@ -17,10 +17,8 @@ final class PageFingerprints {
         * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
   }
 
-  /**
-   * Reads a block, and returns its fingerprints. Bytes that cannot be read get none.
-   *
-   * @param plain has the size of a block; the caller must wipe it
+  /** Reads a block of the older version, and returns its encoded page fingerprints. Unreadable pages get no fingerprint.
+   * @param plain a scratch buffer of one block's size; the caller must wipe it
    */
   static byte[] of(
       DeltaBase older, long position, byte[] plain, PageHasher pages, ReuseGranularity reuse)

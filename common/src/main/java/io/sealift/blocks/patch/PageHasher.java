@@ -11,20 +11,17 @@ import java.util.Arrays;
  * Fingerprints of the pages of a disk. File systems align files to pages, so equal files have equal
  * pages, wherever they are on the disk.
  *
- * <p>Equal fingerprints do not prove equal pages. A block is proved by its hash. Safe for use by
+ * <p>Equal fingerprints do not prove equal pages. So each rebuilt block is still verified against its hash. Safe for use by
  * many threads.
  */
 public final class PageHasher {
   /** Size of a page in bytes. Only the last page of a disk may be shorter. */
   public static final int BYTES = 4096;
 
-  /**
-   * The length of a fingerprint, and of an anchor, in bytes. Between two disks of 100 GiB, about
-   * two pages are then mistaken for others, and each costs the transfer of its block.
-   */
+  /** The length of a fingerprint or an anchor, in bytes. At this length, comparing two disks of 100 GiB yields about two collisions. Each collision only causes one block to be sent whole. */
   static final int PRINT_BYTES = 6;
 
-  /** The fingerprint of a page of zeros, of a short page, and of an unknown one. */
+  /** The placeholder fingerprint for a page that is all zeros, incomplete or unknown. */
   static final long NONE = 0;
 
   private static final byte[] ZEROS = new byte[BYTES];
@@ -72,12 +69,12 @@ public final class PageHasher {
     return Arrays.equals(plain, page * BYTES, page * BYTES + bytes, ZEROS, 0, bytes);
   }
 
-  /** Returns the length of one page of an array with this length. */
+  /** Returns the size of the given page in a buffer of {@code length} bytes. Only the last page can be short. */
   static int lengthOf(int page, int length) {
     return Math.min(BYTES, length - page * BYTES);
   }
 
-  /** Returns the hash of any bytes, with the seed of the fingerprints. */
+  /** Hashes an arbitrary byte range, using the same seed as the page fingerprints. */
   long hash(byte[] plain, int from, int length) {
     return hasher.hashBytesToLong(plain, from, length);
   }

@@ -14,7 +14,7 @@ final class PageIndex {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** An entry has 7 bytes: 4 for the page's number on the disk, and 3 of the key. */
+  /** The size of an entry: 4 bytes for the page number, and 3 bytes derived from the key. */
   private static final int ENTRY_BYTES = 7;
 
   private static final long ENTRY_MASK = 0xFF_FFFF_FFFF_FFFFL;
@@ -44,7 +44,7 @@ final class PageIndex {
     this.entries = new byte[places * ENTRY_BYTES + 1];
   }
 
-  /** Adds a page, unless another one has its key. The key 0 is not added. */
+  /** Maps the key to a page number. Does nothing if the key is 0 or already present. */
   void add(long key, long page) {
     if (key == 0 || page > NUMBER_MASK) {
       return;

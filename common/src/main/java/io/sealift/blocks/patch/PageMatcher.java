@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Finds the bytes of some blocks in an older version: first as whole pages, and then at any offset.
- * It needs only the older version's fingerprints, and none of its bytes. Confined to one thread.
- */
+/** Finds the content of new blocks in an older version: first as whole pages, and then at any offset. Needs only the older version's fingerprints, not its data. Confined to one thread. */
 final class PageMatcher {
   private final DeltaBaseIndex older;
   private final DeltaBaseIndex.Search search;
@@ -23,7 +20,7 @@ final class PageMatcher {
    */
   private final long[] equal;
 
-  /** For each page without an equal one, an old page with the same anchor, or -1. */
+  /** For each new page without an exact match: the number of an old page with the same anchor, or -1. */
   private final long[] similar;
 
   private final List<PatchInstruction> steps = new ArrayList<>();
@@ -70,15 +67,15 @@ final class PageMatcher {
     return similar[page];
   }
 
-  /** Whether the older version has this page, and it is not zeros. */
+  /** Whether this page exists in the older version and is not all zeros. */
   boolean isKnown(long oldPage) throws FailureException {
     return search.fingerprint(oldPage) != PageHasher.NONE;
   }
 
   private void findEqual(long[] places) throws FailureException {
     for (int page = 0; page < equal.length; page++) {
-      // Try the old page after the previous match before the index, because long runs are cheap to
-      // encode and to read.
+      // First try the old page that follows the previous match, because contiguous ranges are cheap
+      // to encode and to read.
       long next = page > 0 && equal[page - 1] >= 0 ? equal[page - 1] + 1 : -1;
       if (isOpen(page) && !take(page, next) && !take(page, places[page])) {
         var unused = take(page, search.withFingerprint(fingerprints[page]));

@@ -12,7 +12,7 @@ import java.util.Queue;
 
 /**
  * Limits how many patch windows are made or applied at once, because each needs much memory and a
- * whole processor. Work gets its buffers in the order of its requests. Safe for use by many
+ * whole processor. Waiting callers get buffers in FIFO order. Safe for use by many
  * threads.
  */
 public final class PatchBufferPool {
@@ -21,7 +21,7 @@ public final class PatchBufferPool {
   private final Map<PatchBuffers, StopSignal> lent = new HashMap<>();
   private final Queue<Thread> waiting = new ArrayDeque<>();
 
-  /** Creates a pool with buffers for each processor, as far as they fit into this many bytes. */
+  /** Creates a pool with one set of buffers per processor, or fewer if they would exceed {@code memoryBytes}. */
   public PatchBufferPool(long memoryBytes) {
     this.count =
         (int)

@@ -21,8 +21,7 @@ import java.util.stream.LongStream;
  *
  * @param pages the index of the older version's pages; empty without an older version. The windows
  *     are then only compressed
- * @param bytes the older version, if the sender has it. Its similar pages then serve as zstd's
- *     dictionary, so a file that has changed a little costs little
+ * @param bytes the older version's data, if the sender has it. Similar old pages serve as the zstd dictionary, which keeps the patch small for slightly changed files
  */
 public record PatchEncoder(
     Disk newer, Optional<DeltaBaseIndex> pages, DeltaBase bytes, StopSignal stop) {
@@ -38,11 +37,8 @@ public record PatchEncoder(
     void accept(PatchWindow unit) throws FailureException;
   }
 
-  /**
-   * Makes patch windows for these blocks, which hold data. It leaves out the blocks that the older
-   * version has at the same place, and those that a window would not make shorter.
-   *
-   * @param sink is called while no buffers are borrowed
+  /** Encodes these non-zero blocks as patch windows. Skips a block if it is unchanged from the older version, or if patching would not reduce its size.
+   * @param sink receives the patch windows, after the borrowed buffers have been returned
    * @throws FailureException if the newer disk or the index cannot be read, the older disk's store
    *     or key service has an outage, the work is stopped, or the sink fails
    */
@@ -94,7 +90,7 @@ public record PatchEncoder(
     return plain.array();
   }
 
-  /** Searches all blocks together, because moved data crosses block boundaries. */
+  /** Searches the older version for the content of the window's blocks. The blocks are matched together, because moved data crosses block boundaries. */
   private List<PatchWindowBuilder.Block> search(BlockSet window, byte[] plain)
       throws FailureException {
     int length = (int) window.bytes();

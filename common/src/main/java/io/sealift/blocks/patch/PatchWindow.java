@@ -14,7 +14,7 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
 public record PatchWindow(BlockSet blocks, byte[] bytes) {
-  /** The most plain bytes in the blocks of a patch window: 16 usual blocks. */
+  /** The maximum number of plain bytes that one patch window produces: 16 blocks of the default size. */
   public static final int MAX_PLAIN_BYTES = 8 << 20;
 
   /**
@@ -41,7 +41,7 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
    */
   private static final int PLAN_BYTES = 192 << 10;
 
-  /** The most bytes that a patch window does not take from the older version. */
+  /** Returns the maximum number of new bytes in a patch window. New bytes are those not copied from the older version. */
   static int maxNewBytes(SnapshotGeometry geometry) {
     return Math.max(NEW_BYTES, geometry.blockSizeBytes());
   }
@@ -51,7 +51,7 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
     return maxNewBytes(geometry) + PLAN_BYTES;
   }
 
-  /** Returns the bitmap of the blocks, followed by the bytes. */
+  /** Serializes this patch window: a bitmap of the blocks that it produces, followed by the patch data. */
   public byte[] encode() {
     byte[] bitmap = blocks.encode();
     return ByteBuffer.allocate(bitmap.length + bytes.length).put(bitmap).put(bytes).array();

@@ -16,10 +16,7 @@ import java.util.TreeSet;
 
 /** A patch window that grows block by block, until it is compressed. Confined to one thread. */
 final class PatchWindowBuilder {
-  /**
-   * The zstd level for patches. Level 3 takes half the time, but sends a tenth more. The source
-   * compresses only once, and every site saves the bytes.
-   */
+  /** The zstd level for patches. Level 3 would be twice as fast, but its patches are 10 % larger. Size matters more, because a patch is compressed once and sent to many sites. */
   private static final int LEVEL = 9;
 
   /**
@@ -50,7 +47,7 @@ final class PatchWindowBuilder {
    * A block to add to the patch window, with the instructions that produce it.
    *
    * @param start the block's offset in the encoder's input buffer
-   * @param near old pages that resemble its new bytes
+   * @param near the pages of the older version that resemble the block's changed bytes
    */
   record Block(int number, int start, List<PatchInstruction> steps, Set<Long> near) {}
 

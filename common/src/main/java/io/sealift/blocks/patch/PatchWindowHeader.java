@@ -8,18 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The start of a {@link PatchWindow}: how its blocks are put together. All numbers are LEB128. A
- * <em>distance</em> is signed, with the sign in its lowest bit, and counts from the end of the run
- * before it.
- *
+/** The header of a {@link PatchWindow}, with the instructions that rebuild its blocks. All numbers are encoded as LEB128. A <em>run</em> is a byte range of the older version. Its <em>distance</em> is its offset from the end of the previous run, with the sign in the lowest bit.
  * <pre>
  * unit       = runs ‖ dictionary ‖ steps ‖ length of the frame ‖ zstd frame ‖ zeros
  * dictionary = for each run: bytes ‖ distance
  * steps      = until the blocks are full: 4 × bytes + (0 copy, 1 zeros, 2 new) ‖ distance of a copy
  * </pre>
  *
- * @param dictionary the old bytes that the frame refers to
+ * @param dictionary the ranges of the older version that form the zstd dictionary
  */
 record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstruction> steps) {
   private static final int KINDS = 4;

@@ -64,7 +64,7 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
     return "Sealift-Read " + HexFormat.of().formatHex(derive(sessionKey, "proof"));
   }
 
-  /** The key of the {@link SealedChannel} that carries the answer. */
+  /** Derives the encryption key for the response's {@link SealedChannel} from the session key. */
   public byte[] answerKey(byte[] sessionKey) {
     return derive(sessionKey, "answer");
   }

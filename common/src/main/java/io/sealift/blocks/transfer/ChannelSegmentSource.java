@@ -19,10 +19,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/**
- * The sender at the other end of a {@link SealedChannel}: a user for an import, an agent for an
- * export. Confined to one thread.
- */
+/** Receives a segment's blocks from the peer of a {@link SealedChannel}. The peer is a user's client during an import, and an agent during an export. Confined to one thread. */
 public final class ChannelSegmentSource implements SegmentSource {
   private final SealedChannel channel;
   private final BlockHashes hashes;
@@ -51,11 +48,7 @@ public final class ChannelSegmentSource implements SegmentSource {
     this.hashes = channel.receiveHashes(geometry, segment);
   }
 
-  /**
-   * Gets the missing blocks as a patch. Some may stay missing. The sender learns the fingerprints
-   * of the older version, and may use any of its bytes, so it must be allowed to read that version
-   * anyway.
-   *
+  /** Requests the missing blocks as a patch, which may not cover all of them. Use this only if the sender is allowed to read the older version: the sender learns that version's fingerprints, and the patch can refer to any of its bytes.
    * @param applying the stop signal to check while a patch window is applied
    * @throws FailureException with {@code UNSUPPORTED} if the sender violates the protocol, or with
    *     {@code TRANSFER_CORRUPT} if a message was altered
@@ -88,10 +81,7 @@ public final class ChannelSegmentSource implements SegmentSource {
     }
   }
 
-  /**
-   * Answers the sender's requests for fingerprints until its next patch window arrives. Empty after
-   * the last one.
-   */
+  /** Returns the next patch window, or empty at the end of the patch. Answers the sender's fingerprint requests while waiting. */
   private Optional<PatchWindow> nextUnit(FingerprintResponder answers)
       throws FailureException, MessageFormatException {
     SnapshotGeometry geometry = hashes.blocks().geometry();
@@ -143,11 +133,7 @@ public final class ChannelSegmentSource implements SegmentSource {
     return all;
   }
 
-  /**
-   * Wraps the reader so that a block's transferred bytes are counted before the block is written.
-   * The order matters, because the writer saves the count with the block, for an attempt that
-   * resumes the transfer.
-   */
+  /** Wraps the reader so that it counts a block's transferred bytes before the block is written. The writer saves this count with the block, so that an interrupted transfer can resume with the right total. */
   private CheckedBlock.FrameReader counted(CheckedBlock.FrameReader frame) {
     return into -> {
       int length = frame.readInto(into);

@@ -9,13 +9,10 @@ import java.util.concurrent.TimeUnit;
  * saves time if the link is slower than encoding and applying it. Safe for use by many threads.
  */
 public final class LinkSpeedEstimator {
-  /**
-   * The link speed from which whole blocks are sent instead of a patch, in bytes per second and
-   * connection. One CPU core decrypts, compresses and encrypts about four times as fast.
-   */
+  /** The threshold for a fast link, in bytes per second per connection. A fast link gets whole blocks instead of a patch. For comparison, one CPU core decrypts, compresses and encrypts at about four times this rate. */
   public static final long FAST = 32_000_000;
 
-  /** Shorter measurements are ignored, because processor load dominates them. */
+  /** The minimum duration of a valid speed measurement. Shorter ones mostly reflect CPU load. */
   private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
@@ -32,7 +29,7 @@ public final class LinkSpeedEstimator {
    * Chooses between a patch and whole blocks for one transfer over this link.
    *
    * @param transfer the mode that the user chose
-   * @param maxBytesPerSecond its rate limit, or {@link Long#MAX_VALUE}
+   * @param maxBytesPerSecond the transfer's rate limit, or {@link Long#MAX_VALUE}
    */
   public SendMode sendMode(TransferMode transfer, long maxBytesPerSecond) {
     if (transfer != TransferMode.AUTO) {
@@ -54,7 +51,7 @@ public final class LinkSpeedEstimator {
   /**
    * A throughput measurement over some received blocks.
    *
-   * @param bytes their length on the link
+   * @param bytes the number of bytes transferred for these blocks
    * @param nanos the sum of the times from the first byte of a block to its last one
    */
   public record Sample(long bytes, long nanos) {

@@ -12,7 +12,7 @@ public final class RefusedByPeerException extends FailureException {
     this.status = status;
   }
 
-  /** The HTTP status that says whether another try may help. */
+  /** Returns the HTTP status of the refusal, which indicates whether a retry may succeed. */
   public int status() {
     return status;
   }

@@ -18,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects all blocks of one segment, for a copy, an import or an export. Its user tries the
- * cheapest way first:
+ * Collects all blocks of one segment, for a copy, an import or an export. The caller tries these methods in order, cheapest first:
  *
  * <ol>
  *   <li>{@link #take}: blocks of an interrupted attempt, and equal blocks of the older version.
@@ -27,8 +26,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #fetch}: whole blocks.
  * </ol>
  *
- * <p>Each block is checked against its hash before it is written. If it does not match in the first
- * two ways, it stays missing. If a whole block does not match, the transfer fails with {@code
+ * <p>Each block is checked against its hash before it is written. A reused or patched block that does not match stays missing. If a whole block does not match, the transfer fails with {@code
  * DIGEST_MISMATCH}.
  *
  * <p>Several threads may get different blocks at once, each from its own source. They use the
@@ -37,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class SegmentReceiver {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentReceiver.class);
 
-  /** A busy processor can delay one block, so a link is slow only if two measurements say so. */
+  /** The number of slow measurements needed before a link counts as slow. One is not enough, because a busy CPU can delay a block. */
   private static final int MEASUREMENTS = 2;
 
   private final BlockHashes hashes;
@@ -46,10 +44,7 @@ public final class SegmentReceiver {
   private final CheckedBlock buffer;
   private final StopSignal stop;
 
-  /**
-   * The blocks that are written. The set has its own lock, so that other threads find their next
-   * blocks while one applies a patch window.
-   */
+  /** The blocks written so far. The set has a separate lock, so that a thread that applies a patch window does not block other threads from picking their next blocks. */
   private final BitSet written = new BitSet();
 
   /**
@@ -93,7 +88,7 @@ public final class SegmentReceiver {
   /**
    * Returns whether the missing blocks should come as a patch.
    *
-   * @param way the mode so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the
+   * @param way the send mode chosen so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the
    *     link
    * @throws FailureException as {@link SegmentSource#fetch} does, while the link is measured
    */

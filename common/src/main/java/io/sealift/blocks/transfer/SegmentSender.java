@@ -16,7 +16,7 @@ import java.util.Optional;
  * Sends one segment of a disk, by answering the requests of the receiver's {@link
  * ChannelSegmentSource}. Confined to one thread.
  *
- * @param hashes of the blocks of the segment that hold data. There is at least one
+ * @param hashes the hashes of the segment's non-zero blocks; never empty
  * @param patch encodes patches; empty if this sender sends only whole blocks
  */
 public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchSender> patch) {
@@ -34,12 +34,8 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchS
     void transferred(long bytes);
   }
 
-  /**
-   * Sends the segment: names its blocks, and answers until the receiver has all of them. Returns
-   * the receiver's last message.
-   *
-   * @param transfer unless it allows compression, there are no patch windows, and blocks that are
-   *     stored compressed cross in full
+  /** Sends the segment's block hashes, and then serves the receiver's requests until it has all blocks. Returns the receiver's last message.
+   * @param transfer the transfer mode; if it forbids compression, no patch is sent, and all blocks are sent uncompressed
    * @throws RefusedByPeerException if the receiver refuses the transfer
    * @throws FailureException with {@code UNSUPPORTED} if the receiver violates the protocol, or
    *     with {@code TRANSFER_CORRUPT} if a message was altered

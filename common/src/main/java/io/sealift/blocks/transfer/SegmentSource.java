@@ -4,10 +4,7 @@ import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.model.FailureException;
 
-/**
- * One connection of a receiver to the sender of a segment. All that it returns comes from the
- * sender, but is not checked against the digest yet. Confined to one thread.
- */
+/** A receiver's connection to the sender of a segment. The data that it returns is authenticated, but not yet verified against the digest. Confined to one thread. */
 @FunctionalInterface
 public interface SegmentSource {
 
@@ -22,9 +19,7 @@ public interface SegmentSource {
   /** Takes blocks that have arrived. */
   @FunctionalInterface
   interface BlockConsumer {
-    /**
-     * Opens, checks and stores a block. If that fails, nothing is stored.
-     *
+    /** Decrypts, verifies and stores a block. If any step fails, nothing is stored.
      * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash,
      *     or with the code of the failed read or write
      */

@@ -15,10 +15,7 @@ import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * Makes the patch windows for the import of one disk. The first segment that needs them asks the
- * agent about its older version, and the others wait for that. Safe for use by many threads.
- */
+/** Creates the patch windows for the import of one disk. The first thread that needs a patch runs the fingerprint exchange with the agent, while the other threads wait for the result. Safe for use by many threads. */
 public final class UploadPatchSender implements AutoCloseable {
   private final FingerprintExchange survey;
   private final FingerprintExchange.NewerHashes hashes;

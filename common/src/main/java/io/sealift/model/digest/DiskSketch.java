@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /**
  * A small sample of a disk's content, which shows how similar two disks are. It is a MinHash with
  * one permutation (Li, Owen and Zhang, 2012). The importing client computes it, and nothing checks
- * it: a false sketch only makes a transfer use a worse older version.
+ * it: at worst, a false sketch makes a transfer reuse a less similar older version.
  *
  * @param pages the number of the disk's pages of 4 KiB that are not zero
  * @param samples 64 values of 6 lower-case hexadecimal digits. A small disk has only some values,
@@ -41,16 +41,12 @@ public record DiskSketch(long pages, String samples) {
     return new DiskSketch(Math.min(pages, dataPages), samples);
   }
 
-  /** Returns the value of a sample, or 0 if the disk has none. */
+  /** Returns the MinHash sample at this index, or 0 if that sample is empty. */
   public int sample(int number) {
     return HexFormat.fromHexDigits(samples, number * DIGITS, (number + 1) * DIGITS);
   }
 
-  /**
-   * Estimates which share of this disk's data the other disk has too, from 0 to 1. The estimate is
-   * too low by one standard deviation, so that a few lucky samples of a much larger disk do not
-   * beat a disk that is certainly similar.
-   */
+  /** Estimates the fraction (0 to 1) of this disk's data that is also on the other disk. One standard deviation is subtracted, so that a much larger disk with a few chance matches does not outrank a truly similar disk. */
   public double shareIn(DiskSketch other) {
     int used = 0;
     int equal = 0;
@@ -69,7 +65,7 @@ public record DiskSketch(long pages, String samples) {
     return Math.min(1, common / pages);
   }
 
-  // Omits the samples, because they say something about the content.
+  // Omits the samples, because they reveal information about the disk's content.
   @Override
   public String toString() {
     return "DiskSketch[%d pages]".formatted(pages);

@@ -13,7 +13,7 @@ public final class NewerFormatDetector {
   /**
    * Returns an exception if the text's prefix has a higher format version than this release knows.
    *
-   * @param known this release's prefix, with the number 1
+   * @param known the prefix of format version 1, such as {@code sl1-}
    */
   public static Optional<NewerReleaseException> of(String text, String known) {
     String later = Pattern.quote(known).replace("1", "\\E([2-9]|[1-9][0-9])\\Q");
@@ -22,9 +22,7 @@ public final class NewerFormatDetector {
         : Optional.empty();
   }
 
-  /**
-   * Refuses a text with a newer prefix, for constructors that cannot throw a checked exception.
-   *
+  /** Throws if the text's prefix shows a newer format version than {@code known}. Meant for constructors that cannot throw a checked exception.
    * @throws IllegalArgumentException with a {@link NewerReleaseException} as its cause
    */
   public static void refuse(String text, String known) {

@@ -6,12 +6,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Thrown when only a newer release of Sealift can use a message or a file. This is no damage and no
- * attack, so nothing may repair, replace or delete the data. The exception's text is meant to be
+ * Thrown when only a newer release of Sealift can use a message or a file. This indicates neither corruption nor an attack, so nothing may repair, replace or delete the data. The exception's text is meant to be
  * appended to the name of the data: "needs Sealift 0.2.0, not 0.1.0".
  */
 public final class NewerReleaseException extends IOException {
-  /** An agent's HTTP status if one of the two sides needs a newer release. */
+  /** The HTTP status that an agent returns if either it or its peer needs a newer Sealift release. */
   public static final int HTTP_STATUS = 426;
 
   private final transient Optional<ReleaseNumber> needed;

@@ -5,12 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The HTTP header in which clients and servers name their release, so that a later release can send
- * only what its peer reads. A server answers with it only if the request has it, which keeps the
- * release out of the lists of port scanners. Anybody can claim any release, so the header may
- * affect the wording of an error, but never whether a request is accepted.
- */
+/** The HTTP header in which clients and servers state their Sealift release, so that a newer release can adapt to an older peer. A server sends the header only if the request had it, which hides the release from port scanners. The value is unauthenticated, so it may affect the wording of an error, but never whether a request is accepted. */
 public final class ReleaseHeader {
   public static final String NAME = "sealift-release";
   public static final String OWN = ProgramRelease.CURRENT.version().text();

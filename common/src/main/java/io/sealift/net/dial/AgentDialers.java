@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds the two ports of an agent with several addresses. Only the control port has TLS, so the
- * block port is always used at the address where the control port has authenticated the agent.
- *
+/** Creates dialers for the control port and the block port of an agent, which may have several addresses. The block port has no TLS, so it is dialed only at the address at which the control port has authenticated the agent.
  * @param first the control port at the agent's first address
  */
 public record AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
@@ -25,11 +22,9 @@ public record AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
     return Dialer.of(all);
   }
 
-  /**
-   * Dials the block port.
-   *
+  /** Returns a dialer for the agent's block port.
    * @param proved the route of a TLS connection to the control port
-   * @param announced the block port at the agent's first address
+   * @param announced the block port number that the agent announced for its first address
    */
   public Dialer block(DialRoute proved, int announced) {
     if (proved.endpoint().equals(first)) {

@@ -18,8 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Opens connections to one server, on the first of its routes that works. If all fail, the failure
- * is that of the server's first address, which the user knows. Safe for use by many threads.
+ * Opens connections to one server, on the first of its routes that works. If all routes fail, it reports the error for the server's first address, because the user recognizes that address. Safe for use by many threads.
  *
  * <p>The same private IP address can belong to different machines in different networks. So connect
  * to a server with several endpoints by TLS first, and then reach its plain ports on the verified
@@ -49,10 +48,7 @@ public record Dialer(List<DialRoute> ways) {
         endpoints.stream().map(each -> DialRoute.of(each, Optional.empty())).toList());
   }
 
-  /**
-   * Dials a web server: only through the proxy, if the URL needs one. Plain HTTP has no tunnel, so
-   * its connections end at the proxy.
-   *
+  /** Returns a dialer for a URL's server. If a proxy applies to the URL, only the proxy is used. For plain HTTP, the dialer connects to the proxy itself and opens no tunnel.
    * @throws IOException if the proxy setting is malformed
    */
   public static Dialer of(URI url, Proxies proxies) throws IOException {
@@ -62,10 +58,7 @@ public record Dialer(List<DialRoute> ways) {
         : new Dialer(List.of(DialRoute.of(Urls.server(url), proxy)));
   }
 
-  /**
-   * Returns a dialer that also tries the proxy. The proxy comes last, because a host must reach its
-   * own site without it.
-   */
+  /** Returns a dialer that falls back to the configured proxy. Direct routes are tried first, because a host must be able to reach its own site without the proxy. */
   public Dialer orThrough(Proxies proxies) {
     List<DialRoute> all = new ArrayList<>(ways);
     try {
@@ -82,10 +75,7 @@ public record Dialer(List<DialRoute> ways) {
     return new Dialer(all);
   }
 
-  /**
-   * Returns a dialer that also tries the loopback address, because many routers forward a port only
-   * from the outside.
-   */
+  /** Returns a dialer that also tries the loopback address, in case the server runs on this machine. Its public address may not work from here, because many routers lack hairpin NAT. */
   public Dialer orThisMachine() {
     DialRoute own = DialRoute.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
     return Loopback.isLoopback(endpoint().host())
@@ -93,7 +83,7 @@ public record Dialer(List<DialRoute> ways) {
         : new Dialer(Stream.concat(ways.stream(), Stream.of(own)).toList());
   }
 
-  /** The server's first endpoint: for messages, and the name that TLS checks on every route. */
+  /** Returns the server's first endpoint. It appears in error messages, and TLS verifies its host name on every route. */
   public Endpoint endpoint() {
     return ways.get(0).endpoint();
   }
@@ -106,7 +96,7 @@ public record Dialer(List<DialRoute> ways) {
   /**
    * Connects without TLS. An interrupt ends the wait.
    *
-   * @param reach how long each address may take to accept
+   * @param reach the connect timeout for each address
    * @throws IOException if no route accepts the connection in time
    */
   public DialedConnection open(Duration reach) throws IOException {

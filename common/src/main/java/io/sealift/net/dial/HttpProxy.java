@@ -25,7 +25,7 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
         Optional.ofNullable(url.getRawUserInfo()).map(Urls::credentials).map(Urls::basic));
   }
 
-  /** Turns a connection to this proxy into one to the target. The proxy looks up the name. */
+  /** Opens an HTTP CONNECT tunnel to the target, on a socket that is connected to this proxy. The proxy resolves the target's host name. */
   void tunnel(Socket socket, Endpoint target) throws IOException {
     String login = authorization.map(value -> "Proxy-Authorization: " + value + "\r\n").orElse("");
     String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + login + "\r\n";

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The addresses at which other machines may reach this one. Sends nothing. */
+/** Finds the addresses at which other machines may reach this machine, without sending network traffic. */
 public final class MachineAddresses {
   /**
    * Matches the interfaces of local container and VM networks. They are skipped, because their

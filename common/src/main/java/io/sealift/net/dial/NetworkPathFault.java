@@ -48,7 +48,7 @@ public record NetworkPathFault(Cause cause, String finding) {
     return cause == Cause.SILENT || cause == Cause.NOT_ADMITTED;
   }
 
-  /** The finding and the remedy. */
+  /** Returns a description of the fault and how to fix it. */
   @Override
   public String toString() {
     return finding + "; " + remedy();

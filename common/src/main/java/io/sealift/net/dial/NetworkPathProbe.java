@@ -35,16 +35,16 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * Finds out why a port cannot be used. It connects directly, sends no secret, and needs neither
- * root nor ICMP. A good path costs one connection and about 10 KB.
+ * root nor ICMP. Probing a healthy path takes one connection and about 10 KB.
  *
  * <p>The check sends a large request with a large answer. If that stalls, it sends a small request
  * through a tiny receive window, which makes the server answer in small packets. The packet size is
  * blamed only if this works quickly, and the large request then stalls again. A slow or hung server
  * does not behave like that.
  *
- * @param tls trusts the right server; empty for a port without TLS. Kafka answers only a client
+ * @param tls a socket factory that trusts the expected server; empty for a port without TLS. Kafka answers only a client
  *     with a certificate, and others get the fault {@link Cause#NOT_ADMITTED}.
- * @param timeout for the connection and for each answer; a bad path takes about two of them
+ * @param timeout the timeout for connecting and for each response; probing a faulty path takes about twice as long
  */
 public record NetworkPathProbe(
     Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls, Duration timeout) {
@@ -59,7 +59,7 @@ public record NetworkPathProbe(
    */
   private static final int UNUSED_PORT = 4;
 
-  /** A connection ends after this many timeouts, even if bytes still trickle in. */
+  /** The deadline for a whole probe connection, as a multiple of the timeout. It applies even if bytes still trickle in. */
   private static final int MAX_TIMEOUTS = 3;
 
   private static final NetworkPathFault STALLED =
@@ -69,10 +69,7 @@ public record NetworkPathProbe(
     this(server, kind, tls, TIMEOUT);
   }
 
-  /**
-   * Probes each address of the server. Empty if one works, or else the fault of the address that
-   * got furthest.
-   */
+  /** Probes each address of the server. Returns empty if any address works. Otherwise returns the fault of the probe that came closest to succeeding. */
   public Optional<NetworkPathFault> fault() {
     try {
       return fault(List.of(InetAddress.getAllByName(server.host())));
@@ -146,12 +143,12 @@ public record NetworkPathProbe(
     }
   }
 
-  /** The fault of a connection that could not be opened. */
+  /** Converts the exception from a failed connection attempt into a network fault. */
   public static NetworkPathFault unconnected(IOException e) {
     if (e instanceof UnknownHostException) {
       return new NetworkPathFault(Cause.UNKNOWN_NAME, "the name is unknown here");
     }
-    // Java also throws ConnectException for a missing route, so the message decides.
+    // Check the message too, because Java also throws ConnectException for a missing route.
     return e instanceof ConnectException && String.valueOf(e.getMessage()).contains("refused")
         ? new NetworkPathFault(Cause.REFUSED, "connection refused")
         : new NetworkPathFault(
@@ -194,8 +191,8 @@ public record NetworkPathProbe(
             MAX_TIMEOUTS * timeout.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
         .execute(() -> close(socket));
     if (!isLarge) {
-      // Forces small packets: Linux raises this value to a window of about 1 KB, and a sender fills
-      // half of it with one packet.
+      // Force the server to send small packets. Linux rounds this up to a receive window of about 1
+      // KB, and each packet fills at most half of that window.
       socket.setReceiveBufferSize(1);
     }
     socket.setTcpNoDelay(true);

@@ -23,10 +23,7 @@ public final class PathFaultDetector {
 
   private PathFaultDetector() {}
 
-  /**
-   * Probes the route that worked last, or else the first route. This may take 15 seconds. Empty for
-   * a proxy, which hides the path behind it, and for a loopback address.
-   */
+  /** Probes the network path to the server, and returns the fault if it finds one. Uses the last working route, or else the first route, and may take 15 seconds. Returns empty for a loopback address or a route through a proxy. */
   public static Optional<NetworkPathFault> of(
       Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
     DialRoute way = server.lastRoute().orElse(server.ways().get(0));
@@ -47,8 +44,7 @@ public final class PathFaultDetector {
   /**
    * Checks whether a fault of the network path has caused a failure.
    *
-   * @throws IOException that names the fault, if there is one; an {@code SSLException} if the
-   *     failure was one
+   * @throws IOException if a fault is found; it is an {@code SSLException} if {@code failure} is an {@code SSLException}
    */
   public static void requireNone(
       Exception failure, Dialer server, PortKind kind, Optional<SSLSocketFactory> tls)

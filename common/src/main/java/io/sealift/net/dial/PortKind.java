@@ -41,20 +41,14 @@ public enum PortKind {
   private static final short METADATA_VERSION = 12;
   private static final int CORRELATION = 0x5ea11f7;
 
-  /**
-   * The number of unknown topic ids in a large Kafka probe. Each takes 18 bytes of the request, and
-   * 26 of the response.
-   */
+  /** The number of made-up topic ids that pad the Metadata request of a large Kafka probe. Each adds 18 bytes to the request, and 26 to the response. */
   private static final int UNKNOWN_TOPICS = 110;
 
   public String probeResponse() {
     return PADDING + "\nSealift " + name() + "\n";
   }
 
-  /**
-   * Sends one probe. Empty if the expected server responds, or else the evidence that another
-   * program did.
-   */
+  /** Sends one probe request. Returns empty if the expected kind of server responds, and otherwise a description of the unexpected response. */
   Optional<String> ask(Socket socket, Endpoint server, boolean isLarge) throws IOException {
     return this == KAFKA ? askKafka(socket, isLarge) : askHttp(socket, server, isLarge);
   }
@@ -93,7 +87,7 @@ public enum PortKind {
     ByteBuffer request = ByteBuffer.allocate(19 + 18 * topics);
     request.putInt(request.capacity() - Integer.BYTES);
     request.putShort(METADATA).putShort(METADATA_VERSION).putInt(CORRELATION);
-    // The zeros are an empty client id, absent names and tags, and options that are off.
+    // Zero bytes encode the empty client id, the missing names and tags, and false flags.
     request.put(new byte[3]).put((byte) (topics + 1));
     for (int i = 0; i < topics; i++) {
       request.putLong(CORRELATION).putLong(i).put(new byte[2]);

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * in lower case wins. Connections to this machine never use a proxy. Safe for use by many threads.
  */
 public final class Proxies {
-  /** Connects directly. */
+  /** A configuration without proxies, so that all connections are direct. */
   public static final Proxies NONE = new Proxies(Map.of());
 
   /** The error message for HTTP status 407 (Proxy Authentication Required). */
@@ -28,7 +28,7 @@ public final class Proxies {
 
   private final Map<String, String> environment;
 
-  /** Takes the variables from this environment. A malformed one fails only when it is needed. */
+  /** Reads the proxy variables from this environment. A malformed value causes an error only when it is used. */
   public Proxies(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);
   }
@@ -45,7 +45,7 @@ public final class Proxies {
   /**
    * Returns the proxy for this URL, if it needs one.
    *
-   * @throws IOException if the variable is malformed; the message does not repeat its value
+   * @throws IOException if the proxy's environment variable is malformed; the message does not repeat its value
    */
   public Optional<HttpProxy> proxyFor(URI target) throws IOException {
     String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";

@@ -39,9 +39,7 @@ public final class Urls {
     return "https".equals(url.getScheme()) ? 443 : 80;
   }
 
-  /**
-   * Decodes a path or credentials. A plus sign stays.
-   *
+  /** Percent-decodes a URL's path or credentials. A plus sign is not turned into a space.
    * @throws IllegalArgumentException if an escape is malformed
    */
   public static String decoded(String text) {

@@ -27,11 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP/1.1 connection to a block port. The bodies of the request and of the response can be
- * open at the same time. The JDK's client needs several times as much processor time for each byte.
+ * A full-duplex HTTP/1.1 connection to an agent's block port. It replaces the JDK's HTTP client, which needs several times as much CPU time per byte.
  *
- * <p>Every wait ends with the stop signal, an interrupt or a timeout. Every problem of the
- * connection is a {@code SOURCE_UNREACHABLE}. Confined to one thread at a time.
+ * <p>The stop signal, an interrupt or a timeout ends any wait. All connection errors are reported as {@code SOURCE_UNREACHABLE}. Confined to one thread at a time.
  */
 public final class BlockConnection implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockConnection.class);
@@ -39,7 +37,7 @@ public final class BlockConnection implements AutoCloseable {
   private static final Pattern CHUNK_SIZE = Pattern.compile("\\p{XDigit}{1,8}");
   private static final int MAX_LINE_CHARS = 10;
 
-  /** Limits one write, because the JDK copies the whole buffer even if the socket takes little. */
+  /** The maximum size of one write. The JDK copies the whole buffer, even for a partial write. */
   private static final int MAX_WRITE_BYTES = 256 << 10;
 
   /** How many keep-alives of the peer may extend one write's timeout: 15 minutes at one per 5 s. */
@@ -139,9 +137,7 @@ public final class BlockConnection implements AutoCloseable {
     return String.join(LINE_END, lines) + LINE_END + LINE_END;
   }
 
-  /**
-   * Sends one or more {@linkplain #head heads} of requests.
-   *
+  /** Sends the {@linkplain #head request line and headers} of one or more requests.
    * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
    */
   public void send(String heads, StopSignal stop) throws FailureException {
@@ -193,13 +189,11 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /**
-   * Reads the head of the next response. The body of the one before must have been read.
-   *
+  /** Reads the status line and headers of the next response. Read the previous body first.
    * @throws FailureException with {@code SOURCE_UNREACHABLE} if no valid head arrives in time
    */
   public ResponseHead readHead(StopSignal stop) throws FailureException {
-    // One deadline for the whole head, so that a trickle of bytes cannot hold the caller.
+    // Use one deadline for all headers, so that a slow sender cannot block the caller forever.
     long since = System.nanoTime();
     arrived.compact();
     Optional<ResponseHead> head = ResponseHead.parse(arrived, this::failure);
@@ -362,12 +356,12 @@ public final class BlockConnection implements AutoCloseable {
     stop.check();
   }
 
-  /** A {@code SOURCE_UNREACHABLE} that names the endpoint and this reason. */
+  /** Creates a {@code SOURCE_UNREACHABLE} failure that names the endpoint and this reason. */
   public FailureException failure(String reason) {
     return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason));
   }
 
-  /** A {@code SOURCE_UNREACHABLE} for a connection to this endpoint. */
+  /** Wraps a connection error in a failure with the code {@code SOURCE_UNREACHABLE}. */
   public static FailureException failure(Endpoint endpoint, IOException cause) {
     String reason = Objects.toString(cause.getMessage(), cause.getClass().getSimpleName());
     if (cause instanceof UnknownHostException) {

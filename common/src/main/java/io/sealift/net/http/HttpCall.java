@@ -42,7 +42,7 @@ public final class HttpCall implements AutoCloseable {
   /** The deadline for reading a whole response body, as a multiple of the read timeout. */
   private static final int MAX_ROUNDS = 15;
 
-  /** A download that gets fewer bytes within its timeout has stalled. */
+  /** The minimum number of bytes that a download must receive per timeout period. With fewer, it counts as stalled. */
   private static final int LEAST_BYTES = 1 << 10;
 
   private final String method;
@@ -126,10 +126,8 @@ public final class HttpCall implements AutoCloseable {
     return answer;
   }
 
-  /**
-   * Sends the request, and waits for the head of the response. The caller must close the call.
-   *
-   * @throws IOException if the dialer fails, or the head is late, malformed or cut
+  /** Sends the request, and waits for the response headers. The caller must close the call.
+   * @throws IOException if connecting fails, or the headers time out, are malformed or are truncated
    */
   public void open() throws IOException, InterruptedException {
     reach = timeout;
@@ -154,7 +152,7 @@ public final class HttpCall implements AutoCloseable {
     return requireNonNull(response).code();
   }
 
-  /** Returns an empty text for a missing header. */
+  /** Returns the value of a response header, or an empty string if the header is missing. */
   public String header(String name) {
     return Objects.toString(requireNonNull(response).header(name), "");
   }
@@ -168,10 +166,7 @@ public final class HttpCall implements AutoCloseable {
     return header("Transfer-Encoding").equalsIgnoreCase("chunked");
   }
 
-  /**
-   * Reads the next bytes of the body into the array. Returns none at the end of the body, even if
-   * that comes before its {@link #length}.
-   *
+  /** Reads the next bytes of the body into the array. Returns an empty buffer at the end of the body, even if fewer than {@link #length} bytes have arrived.
    * @throws IOException if the body stalls, or a chunked body is malformed or cut
    */
   public ByteBuffer read(byte[] piece) throws IOException, InterruptedException {
@@ -298,7 +293,8 @@ public final class HttpCall implements AutoCloseable {
         filled += count;
       }
     } catch (EOFException e) {
-      // With an announced length, the caller keeps these bytes and reports how many are missing.
+      // If the body has a Content-Length, return the partial data; the caller reports the rest as
+      // missing.
       if (isChunked()) {
         throw e;
       }

@@ -13,8 +13,8 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * How to reach an HTTP server, and which certificates to accept from it.
  *
- * @param trust empty for plain HTTP
- * @param forwarder the proxy that gets requests of plain HTTP in the server's place
+ * @param trust the TLS socket factory; empty for plain HTTP
+ * @param forwarder the forward proxy for plain HTTP requests, if any
  * @param poolKey requests share connections only if their keys are equal
  */
 public record HttpTarget(
@@ -26,9 +26,7 @@ public record HttpTarget(
     this(dialer, Optional.of(trust), Optional.empty(), List.of(dialer, trust));
   }
 
-  /**
-   * Returns the server of a URL. Without {@code trust}, the system's trust store decides.
-   *
+  /** Returns the target for a URL's server. If {@code trust} is empty, certificates are verified against the system's trust store.
    * @throws IOException if the URL's host or the proxy's address is malformed
    */
   public static HttpTarget of(URI url, Optional<SSLSocketFactory> trust, Proxies proxies)
@@ -41,10 +39,7 @@ public record HttpTarget(
     return new HttpTarget(dialer, Optional.empty(), proxy, List.of(dialer, proxy));
   }
 
-  /**
-   * Returns a target with stricter trust that inherits this target's idle connections. The caller
-   * must have checked their certificates, and must not use this target again.
-   */
+  /** Returns a copy of this target that uses the stricter TLS socket factory, and takes over the idle connections. The caller must have verified those connections' certificates, and must not use this target again. */
   public HttpTarget pinnedTo(SSLSocketFactory stricter) {
     return new HttpTarget(dialer, Optional.of(stricter), forwarder, poolKey);
   }

@@ -47,7 +47,7 @@ final class OkHttpSocketAdapter extends Socket {
     framingBytes = 0;
   }
 
-  /** Whether this connection was idle before, and no byte of the response has arrived. */
+  /** Whether the server may have closed this connection as idle: it was reused, and no byte of the response has arrived. */
   boolean mayBeStale() {
     return requests > 1 && !hasResponse;
   }

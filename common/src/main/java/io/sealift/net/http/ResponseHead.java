@@ -11,12 +11,9 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The head of an HTTP/1.1 response. Parsing is strict: either a content length or chunks, no
- * folding, no repeated field.
- *
+/** The status and headers of an HTTP/1.1 response. Parsing is strict: it requires either a content length or chunked encoding, and rejects folded or repeated headers.
  * @param contentLength in bytes, or {@link #CHUNKED}
- * @param fields by their names in lower case
+ * @param fields the header values, keyed by lower-case name
  */
 public record ResponseHead(int status, long contentLength, Map<String, String> fields) {
   public static final long CHUNKED = -1;
@@ -30,16 +27,13 @@ public record ResponseHead(int status, long contentLength, Map<String, String> f
     fields = Map.copyOf(fields);
   }
 
-  /** The value of a field, or the empty string. */
+  /** Returns the value of a response header, or the empty string if the header is missing. */
   public String field(String name) {
     return fields.getOrDefault(name.toLowerCase(Locale.ROOT), "");
   }
 
-  /**
-   * Parses a head from the bytes that have arrived: 0 to the buffer's position. If the head is
-   * complete, the buffer then contains the bytes after it. If it is not, the buffer can receive
-   * more bytes.
-   */
+  /** Parses the status line and headers from the buffer, between index 0 and its position. On success, the buffer is left with the bytes that follow the headers. If the headers are incomplete, returns empty, and the buffer can receive more bytes.
+ * @param complaint creates the exception for a malformed response */
   static Optional<ResponseHead> parse(
       ByteBuffer arrived, Function<String, FailureException> complaint) throws FailureException {
     String text =

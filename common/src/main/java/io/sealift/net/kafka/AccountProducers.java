@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The accounts and principals that may send copy requests directly through Kafka.
  *
- * @param accounts those that have a topic for their events
+ * @param accounts the accounts that have a topic for their events
  * @param users the account of each principal that has access now
  */
 public record AccountProducers(Set<AccountId> accounts, Map<String, AccountId> users) {
@@ -18,7 +18,7 @@ public record AccountProducers(Set<AccountId> accounts, Map<String, AccountId> u
     users = Map.copyOf(users);
   }
 
-  /** The topics that producers read; none without an account. */
+  /** Returns the topics from which the accounts' Kafka clients read responses and events. Empty if there are no accounts. */
   List<String> topics() {
     return accounts.isEmpty()
         ? List.of()
@@ -26,7 +26,7 @@ public record AccountProducers(Set<AccountId> accounts, Map<String, AccountId> u
             .toList();
   }
 
-  /** Whether the principal belongs to an access key, and must have no access. */
+  /** Whether the principal belongs to an access key that currently has no right to use Kafka. */
   public boolean excludes(String principal) {
     return Principals.isOfAccessKey(principal) && !users.containsKey(principal);
   }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects when the machine's clock goes back by more than a second. Kafka's clients use this clock
  * to measure their waits. After a step back by an hour, a poll of 100 ms takes an hour, and so does
- * the next connection. Only a new client helps.
+ * the next connection. The only remedy is to replace the Kafka client.
  */
 final class ClockStepDetector {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClockStepDetector.class);
@@ -45,7 +45,7 @@ final class ClockStepDetector {
     return clock;
   }
 
-  /** Compares the clock with a monotonic one. Must be called by only one thread. */
+  /** Detects a backward step of the wall clock by comparing it with the monotonic clock. Must be called by only one thread. */
   void check() {
     long lead = lead();
     if (lead < highestLead - TOLERANCE_MILLIS) {
@@ -68,10 +68,7 @@ final class ClockStepDetector {
     return stepsBack.get();
   }
 
-  /**
-   * Runs {@code alarm} after each step back, until {@link #removeListener} is called. It must be
-   * fast and must not fail.
-   */
+  /** Registers a listener that runs whenever the wall clock jumps backward, until {@link #removeListener} is called. The listener must be fast and must not throw. */
   void addListener(Runnable alarm) {
     alarms.add(alarm);
   }

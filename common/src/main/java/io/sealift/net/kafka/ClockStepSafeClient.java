@@ -57,7 +57,7 @@ public final class ClockStepSafeClient<C> {
   /**
    * Returns the current client. Call this again before each use.
    *
-   * @throws KafkaException if a client must be created, and no broker's name is known
+   * @throws KafkaException if a new client is needed, but no broker's host name resolves
    */
   public synchronized C get() {
     C current = client;

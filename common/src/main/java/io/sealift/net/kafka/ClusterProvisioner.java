@@ -25,11 +25,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Creates the topics and access rules that a cluster needs in Kafka before its roles start. Can run
- * any number of times. Deletes only topics and rules of removed regions. Other rules may belong to
- * an operator, so they are only reported.
- */
+/** Creates the Kafka topics and ACLs that a cluster needs before it starts. Idempotent. Deletes only the topics and ACLs of removed regions. Other unneeded ACLs may belong to an operator, so they are only reported. */
 public record ClusterProvisioner(KafkaSettings kafka) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -39,8 +35,8 @@ public record ClusterProvisioner(KafkaSettings kafka) {
    * The result of {@link #provision}.
    *
    * @param topics names of the created topics
-   * @param rules the created access rules and write limits, in words
-   * @param others existing access rules of the same principals that are not needed
+   * @param rules descriptions of the created ACLs and write quotas
+   * @param others unneeded ACLs that exist for Sealift's principals
    * @param warnings broker settings that will keep agents from working
    */
   public record Outcome(
@@ -53,10 +49,8 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /**
-   * Creates missing topics and rules, and returns when the brokers know them.
-   *
-   * @param agents the users of the regions that get access
+  /** Creates the missing topics and ACLs, and waits until they have reached the brokers.
+   * @param agents the Kafka principal of each region that gets access
    * @throws IOException if Kafka refuses or does not answer, or if an existing topic is not as
    *     required
    */
@@ -75,10 +69,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /**
-   * Creates missing topics, quotas and rules for the producers of accounts. Takes no access away:
-   * {@link #revoke} does that.
-   *
+  /** Creates the missing topics, quotas and ACLs for the accounts' Kafka clients. Never removes access; use {@link #revoke} for that.
    * @throws IOException if Kafka refuses or does not answer
    */
   public void provision(AccountProducers producers, short replicationFactor)
@@ -107,7 +98,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
    * The result of {@link #remove}.
    *
    * @param topics names of the deleted topics
-   * @param rules the deleted access rules, in words
+   * @param rules descriptions of the deleted ACLs
    */
   public record Removed(List<String> topics, List<String> rules) {
     public Removed {
@@ -133,10 +124,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     return new Removed(deleteTopics(gone), rules);
   }
 
-  /**
-   * Deletes all rules and limits of these users, also for open connections. Returns the rules in
-   * words.
-   *
+  /** Deletes all ACLs and quotas of the matching Kafka users, which also affects their open connections. Returns descriptions of the deleted ACLs.
    * @throws IOException if Kafka refuses or does not answer
    */
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
@@ -152,9 +140,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /**
-   * Returns the users that have the access of a region's agents.
-   *
+  /** Returns the Kafka users that have the ACLs of a region agent.
    * @throws IOException if Kafka refuses, does not answer, or has no authorizer
    */
   public List<String> agents() throws IOException, InterruptedException {
@@ -223,7 +209,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       } catch (GroupIdNotFoundException
           | GroupNotEmptyException
           | UnknownTopicOrPartitionException e) {
-        // A group with members stays. It does no harm without its topic.
+        // Kafka cannot delete a group that has members. Without its topic, it is harmless.
         LOGGER.atDebug().addKeyValue("reason", e.toString()).log("share group not deleted");
       }
     }
@@ -231,7 +217,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
 
   /**
    * Deletes the journal, if it exists, and with it the state of the whole cluster. {@link
-   * #provision} creates an empty journal. No coordinator may run.
+   * #provision} creates an empty journal. All coordinators must be stopped first.
    *
    * @return the names of the deleted topics
    * @throws IOException if Kafka refuses or does not answer
@@ -287,7 +273,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     return new Outcome(topics, made, words(others), warnings);
   }
 
-  /** Creates the missing rules, and returns them. */
+  /** Creates the missing ACLs, and returns them. */
   private static List<AclBinding> createRules(
       Admin admin, Set<AclBinding> wanted, Collection<AclBinding> present)
       throws InterruptedException, IOException {
@@ -312,8 +298,8 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     boolean isTrue() throws InterruptedException, IOException;
   }
 
-  // Waits until the brokers know a change. The controller confirms it earlier, but the brokers
-  // enforce it.
+  // Waits until a change has reached the brokers, which enforce it. Kafka's controller confirms the
+  // change before that.
   private static void awaitBrokers(String change, Condition known)
       throws InterruptedException, IOException {
     RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);

@@ -12,12 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Polls consumers, and detects when Kafka does not deliver existing records. This happens when a
- * broker cannot read its own disk. The client either hides the broker's error and repeats the
- * request hundreds of times a second, without end. Or it treats the error as a defect. Confined to
- * the consumers' thread.
- */
+/** Polls Kafka consumers, and detects when existing records are not delivered. This happens when a broker cannot read its disk. Kafka's client does not report that clearly: it either retries silently hundreds of times a second, or fails with an internal error. Confined to the consumers' thread. */
 public final class FetchMonitor {
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -34,9 +34,7 @@ final class KafkaAcls {
     return of(regions, Principals.agents(regions));
   }
 
-  /**
-   * Returns the rules of all roles.
-   *
+  /** Returns the Kafka ACLs of all roles.
    * @param users the Kafka principal of each region that gets access
    */
   static Set<AclBinding> of(Collection<RegionId> regions, Map<RegionId, String> users) {
@@ -48,7 +46,7 @@ final class KafkaAcls {
     return Set.copyOf(access.rules);
   }
 
-  /** Returns the rules of these producers, and those with which coordinators answer them. */
+  /** Returns the ACLs that the accounts' Kafka clients need, plus the ACLs that let coordinators write responses to them. */
   static Set<AclBinding> of(AccountProducers producers) {
     KafkaAcls access = new KafkaAcls();
     producers.users().forEach(access::producer);
@@ -65,7 +63,7 @@ final class KafkaAcls {
         && (topic.equals(Topics.UNAUTHENTICATED) || topic.startsWith(Topics.JOB_EVENTS + "."));
   }
 
-  /** Returns the topics that a role uses by name, and whether it reads or writes them. */
+  /** Returns the topics that a role's ACLs name literally (not by prefix), each with the allowed operations. */
   static Map<String, Set<AclOperation>> topicsOf(String principal, Collection<RegionId> regions) {
     return of(regions).stream()
         .filter(rule -> rule.entry().principal().equals(user(principal)))
@@ -78,7 +76,7 @@ final class KafkaAcls {
                 Collectors.mapping(rule -> rule.entry().operation(), Collectors.toSet())));
   }
 
-  /** Returns the name of a role in Kafka's rules. */
+  /** Returns the principal in the form that Kafka's ACLs use. */
   static String user(String principal) {
     return "User:" + principal;
   }

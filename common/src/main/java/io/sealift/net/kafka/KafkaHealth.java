@@ -10,11 +10,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The current problems of this process with Kafka. Each part of the process reports every failed
- * attempt, and tries again within seconds. So a problem that is no longer reported is over. Safe
- * for use by many threads.
- */
+/** Tracks this process's current problems with Kafka. Components retry within seconds and report every failure, so a problem counts as resolved once the reports stop. Safe for use by many threads. */
 public final class KafkaHealth {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaHealth.class);
   private static final long MEMORY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -30,20 +26,15 @@ public final class KafkaHealth {
     meters.gauge(MetricNames.KAFKA_PROBLEMS, this, KafkaHealth::count);
   }
 
-  /**
-   * Reports a failed attempt.
-   *
-   * @param part the part that failed, in words: {@code topic sealift.directives}
-   * @param reason why the attempt failed; logged if the part worked before
+  /** Records a failed Kafka operation.
+   * @param part a description of the failing component, such as {@code topic sealift.directives}
+   * @param reason why the attempt failed; logged only when the component starts to fail
    */
   public void report(String part, String reason) {
     report(part, new Problem(reason, System.nanoTime(), false));
   }
 
-  /**
-   * Reports a failure of a part that may take long to try again. The problem lasts until {@link
-   * #resolved} is called.
-   */
+  /** Reports a Kafka problem that stays active until {@link #resolved} is called. Meant for components that may not retry for a long time. */
   public void reportLasting(String part, String reason) {
     report(part, new Problem(reason, System.nanoTime(), true));
   }

@@ -46,10 +46,7 @@ public final class KafkaReachability {
     }
   }
 
-  /**
-   * Whether an earlier connection found that the first IP address of a broker's name does not
-   * answer, while another one does.
-   */
+  /** Whether a broker's host name is known to resolve to an unreachable first IP address, although another of its addresses works. Earlier connections provide this information. */
   static boolean hasDeadAddress(String servers) {
     return WITH_DEAD_ADDRESS.contains(servers);
   }

@@ -46,7 +46,7 @@ public final class KafkaSettings {
   private static final int MAX_PEM_CHARS = 256 << 10;
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,200}");
 
-  // Only certificates and keys in text form may have several lines.
+  // The properties that hold PEM certificates or keys. Only these may have multi-line values.
   private static final Set<String> PEM =
       Set.of(
           SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
@@ -114,8 +114,8 @@ public final class KafkaSettings {
   // default: they cannot stop during a fetch, and some of them poll the brokers in turn.
   private static final int IDLE_FETCH_MILLIS = 2_000;
 
-  // A share consumer refuses these properties. It takes start and isolation level from the group's
-  // configuration.
+  // A share consumer rejects these properties. Its start offset and isolation level come from the
+  // group's configuration.
   private static final Set<String> NOT_FOR_SHARE_GROUPS =
       Set.of(
           ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
@@ -129,7 +129,7 @@ public final class KafkaSettings {
    * Creates the settings for one Kafka cluster.
    *
    * @param extra further client properties, for example {@code security.protocol} and {@code ssl.*}
-   * @throws IllegalArgumentException if operators may not set one of them, or if a value is not one
+   * @throws IllegalArgumentException if {@code extra} has a property that operators may not set, or if a value is not one
    *     line of up to 8192 characters. Certificates and keys in text form may have several lines
    *     and 262,144 characters
    */
@@ -147,7 +147,7 @@ public final class KafkaSettings {
     this.extra = Map.copyOf(extra);
   }
 
-  // Must not quote values, which may be credentials.
+  // Validates a client property. The error message omits the value, which may be a credential.
   private static Optional<String> problem(String property, String value) {
     if (isOurs(property)) {
       return Optional.of("may not be set");
@@ -203,7 +203,7 @@ public final class KafkaSettings {
         || property.endsWith("interceptor.classes");
   }
 
-  /** Refuses connections without TLS to other machines, unless the operator allows them. */
+  /** Returns a configuration check that requires TLS for remote Kafka brokers, unless the operator has allowed clear text. */
   public static ConfigCheck exposure(ConfigKey<String> servers) {
     return values ->
         values
@@ -258,8 +258,8 @@ public final class KafkaSettings {
     // Let the idle bootstrap connection close, because keeping it alive costs traffic.
     String idleMillis = Long.toString(waitMillis + 40_000);
     properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, idleMillis);
-    // The poll interval has no effect without a group, but the client warns if it exceeds the idle
-    // time.
+    // Avoid the client's warning that the poll interval exceeds the idle timeout. Without a
+    // consumer group, the interval has no other effect.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, idleMillis);
     return new KafkaSettings(bootstrapServers, properties);
   }
@@ -358,7 +358,7 @@ public final class KafkaSettings {
     return properties;
   }
 
-  /** Omits the other properties, which may contain credentials. */
+  /** Describes these settings without the extra client properties, which may contain credentials. */
   @Override
   public String toString() {
     return "KafkaSettings[" + bootstrapServers + "]";

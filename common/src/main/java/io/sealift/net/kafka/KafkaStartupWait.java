@@ -15,10 +15,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Lets a starting role wait for Kafka without a limit. Logs each new reason once.
- *
- * @param reasons also receives each new reason
+/** Waits indefinitely for Kafka while a coordinator or agent starts. Logs each new reason for the wait once.
+ * @param reasons a callback that receives each logged reason
  */
 public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaStartupWait.class);
@@ -35,9 +33,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
     until(admin -> AdminFutures.await(admin.describeCluster().nodes()));
   }
 
-  /**
-   * Repeats the request until it succeeds. A name lookup may delay an interrupt.
-   *
+  /** Retries the request until it succeeds. An interrupt ends the wait, but only after a running DNS lookup has returned.
    * @throws KafkaException if waiting does not help, for example for a wrong setting
    */
   public void until(Request request) throws InterruptedException {

@@ -9,9 +9,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses brokers that are too old. They would create some topics, and then fail on a setting. */
+/** Rejects Kafka brokers that are too old. Otherwise topic creation would fail halfway, on an unsupported setting. */
 public final class KafkaVersionCheck {
-  /** The first release with the topic setting {@code max.decompressed.message.bytes}. */
+  /** The minimum Kafka version. It is the first with the topic setting {@code max.decompressed.message.bytes}. */
   public static final String NEEDED = "4.4";
 
   /**
@@ -25,7 +25,7 @@ public final class KafkaVersionCheck {
   /**
    * Checks that every broker runs Kafka {@link #NEEDED} or newer.
    *
-   * @throws IOException with one line, if a broker is too old or Kafka does not answer
+   * @throws IOException with a one-line message, if a broker is too old or Kafka does not answer
    */
   public static void require(KafkaSettings kafka) throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {

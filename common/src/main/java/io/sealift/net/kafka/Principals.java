@@ -23,7 +23,7 @@ public final class Principals {
   /** The operator, one of the brokers' {@code super.users}. */
   public static final String ADMIN = "admin";
 
-  /** How the names of all agents start. */
+  /** The prefix of every agent's Kafka principal name. */
   public static final String AGENTS = "agent-";
 
   private static final String BROKERS = "broker-";
@@ -59,10 +59,7 @@ public final class Principals {
     return users;
   }
 
-  /**
-   * Whether the name is that of the region's agents, now or before the region was removed and
-   * re-added.
-   */
+  /** Whether the Kafka principal belongs to this region's agents. Principals from before a removal of the region also match. */
   public static boolean isAgent(String principal, RegionId region) {
     return principal.matches(agent(region) + "(\\.\\d+)?");
   }
@@ -90,10 +87,7 @@ public final class Principals {
     return BROKERS + number;
   }
 
-  /**
-   * The names in a role's certificate. Only servers get {@code localhost}: another role could pose
-   * as the API with it.
-   */
+  /** Returns the host names for a role's certificate. Only servers get {@code localhost}, because any other role could use that name to impersonate the API. */
   public static Set<String> hosts(String principal, String ownHost) {
     Set<String> hosts = new TreeSet<>(List.of(ownHost));
     if (principal.startsWith(AGENTS)) {

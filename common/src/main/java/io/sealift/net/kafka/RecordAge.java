@@ -21,9 +21,7 @@ public final class RecordAge {
     this.clock = clock;
   }
 
-  /**
-   * Must be called when the reader starts.
-   *
+  /** Records the end offsets, so that later records count as new. Must be called when the topic reader starts.
    * @param topicEnds the current end of each partition
    */
   public void readingFrom(Map<TopicPartition, Long> topicEnds) {
@@ -35,7 +33,7 @@ public final class RecordAge {
     ends.keySet().removeIf(partition -> partition.topic().equals(topic));
   }
 
-  /** Whether the record was written after the reader started. No clock decides this. */
+  /** Whether the record was written after the reader started, judged by its offset and not by its timestamp. */
   public boolean isNew(ConsumerRecord<?, ?> record) {
     return record.offset()
         >= ends.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);

@@ -10,10 +10,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Broker settings that limit how many agents can work. Each agent is a member of its region's share
- * group. Brokers refuse further members, and these agents get no work.
- */
+/** Checks the broker settings that limit share groups. Each agent is a member of its region's share group, so agents beyond these limits are refused and get no work. */
 public final class ShareGroupLimits {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroupLimits.class);
   private static final String GROUP_SIZE = "group.share.max.size";
@@ -24,10 +21,7 @@ public final class ShareGroupLimits {
 
   private ShareGroupLimits() {}
 
-  /**
-   * Names each broker with a value that is too small, and the value to set. Empty if the client may
-   * not see the brokers' settings.
-   */
+  /** Returns a message for each broker with too low a share group limit, including the value to set. Empty if the client may not read the brokers' settings. */
   public static List<String> problems(Admin admin, int regions) throws InterruptedException {
     List<ConfigResource> brokers =
         AdminFutures.await(admin.describeCluster().nodes()).stream()
@@ -46,7 +40,7 @@ public final class ShareGroupLimits {
     return problems;
   }
 
-  /** Warns about each broker with a value that is too small. */
+  /** Logs a warning for each broker on which a share group limit is too low. */
   public static void log(Admin admin, int regions) throws InterruptedException {
     for (String problem : problems(admin, regions)) {
       LOGGER.atWarn().addKeyValue("reason", problem).log("a broker allows too few agents");

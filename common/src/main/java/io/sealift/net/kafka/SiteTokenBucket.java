@@ -7,10 +7,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A token bucket for each site, which limits the load that one site can put on the others. A single
- * cost may overdraw the bucket, so that no honest message is too large. Confined to one thread.
- */
+/** A token bucket for each site, which limits the load that one site can put on other sites. The balance may go negative, so even a message larger than the bucket can pass. Confined to one thread. */
 public final class SiteTokenBucket {
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteTokenBucket.class);
   private static final int BYTES_PER_RECORD = 8 << 10;
@@ -61,10 +58,7 @@ public final class SiteTokenBucket {
     return new SiteTokenBucket("backups", 16 << 20, 40);
   }
 
-  /**
-   * The budget for the logs that administrators ask a site for: about 70 at once, and then 21 MB a
-   * month.
-   */
+  /** Returns the budget for logs that a site sends on an administrator's request: a burst of about 70 logs, and then 21 MB a month. */
   public static SiteTokenBucket ofLogs() {
     return new SiteTokenBucket("requests for logs", 4 << 20, 8);
   }
@@ -77,10 +71,7 @@ public final class SiteTokenBucket {
     return new SiteTokenBucket("changed checks", 384 << 10, 0.75);
   }
 
-  /**
-   * Takes tokens for a record of a region's topic, or returns false if the reader must skip it. The
-   * bucket refills by the records' timestamps, so reading a backlog quickly skips no extra records.
-   */
+  /** Takes tokens for a Kafka record from a region. Returns false if the region is over its limit and the record must be skipped. Refills follow the records' timestamps, so reading a backlog quickly does not exhaust the bucket. */
   public boolean admits(ConsumerRecord<?, ?> record) {
     int cost = 1 + record.serializedValueSize() / BYTES_PER_RECORD;
     return take(record.topic(), cost, record.timestamp());
@@ -91,7 +82,7 @@ public final class SiteTokenBucket {
    *
    * @param spender the bucket's key, which also appears in the warning. Buckets are never removed,
    *     so use only a few keys per region
-   * @param millis the time of any clock; a step back refills nothing
+   * @param millis the current time in milliseconds, from any clock; if it goes backward, no tokens are added
    */
   public boolean take(String spender, long cost, long millis) {
     Balance balance = balances.computeIfAbsent(spender, any -> new Balance());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class StartOffsets {
   private StartOffsets() {}
 
-  /** Returns the first offsets since this time, or without a time the start of each partition. */
+  /** Returns each partition's first offset at or after {@code since}. If {@code since} is empty, returns the beginning offsets. */
   static Map<TopicPartition, Long> of(
       KafkaConsumer<?, ?> consumer, List<TopicPartition> partitions, Optional<Instant> since) {
     if (since.isEmpty()) {

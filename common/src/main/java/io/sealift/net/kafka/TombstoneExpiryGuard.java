@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Detects that a reader of a compacted topic has lagged for so long that Kafka may have removed
  * tombstones, so that the reader would miss deletions. Confined to the reader's thread.
  *
- * <p>The lag is measured with three clocks. The monotonic one stops while a machine sleeps. The
- * wall clock of a restored virtual machine can be late. Then the brokers' timestamps on new records
- * show the gap.
+ * <p>The lag is measured with the monotonic clock, the wall clock and the records' broker timestamps. All three are needed: the monotonic clock stops while a machine sleeps, and the wall clock of a restored virtual machine can be behind.
  */
 final class TombstoneExpiryGuard {
   /** How long the journal keeps tombstones, at least. */
@@ -30,7 +28,7 @@ final class TombstoneExpiryGuard {
 
   private record Moment(long nanos, Instant wall) {}
 
-  /** The topics' end offsets, which Kafka returned after this moment. */
+  /** The topics' end offsets, and the time just before they were requested from Kafka. */
   private record EndOffsets(Moment at, Map<TopicPartition, Long> ends) {}
 
   private final InstantSource wall;

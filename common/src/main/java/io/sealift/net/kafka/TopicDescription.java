@@ -97,8 +97,8 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT);
   }
 
-  // Limits a topic that a site writes. A decompressed-size limit of 1 byte refuses all compressed
-  // records, which could evade the write quota. A larger limit is unsafe, as it applies per record.
+  // Restricts a topic that sites write to. Compressed records could evade the write quota, so a
+  // decompressed-size limit of 1 byte rejects them all. A larger limit would only apply per record.
   private static TopicDescription ofSite(TopicDescription topic) {
     return topic
         .with(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, 1)
@@ -128,8 +128,8 @@ record TopicDescription(String name, Map<String, String> config) {
     return topic.with(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");
   }
 
-  // A broker refuses records from a writer if the writer's clock is an hour ahead. So brokers set
-  // the timestamps. Readers then compare with one clock instead of many.
+  // Let the broker set the timestamps, because it would reject records from a producer with a clock
+  // an hour ahead. This also gives readers a single clock to compare with.
   private static TopicDescription timed(TopicDescription topic) {
     return topic.with(
         TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.LOG_APPEND_TIME.name);
@@ -141,8 +141,8 @@ record TopicDescription(String name, Map<String, String> config) {
     return new TopicDescription(name, changed);
   }
 
-  // Adds the durability settings. Replicas protect unflushed records against a crash, so only a
-  // single broker must fsync every record of the journal and the archive.
+  // Adds the durability settings. Without replication, the journal and the archive fsync every
+  // record. With replication, the replicas protect unflushed records against a crash.
   private TopicDescription durable(short replicationFactor) {
     if (replicationFactor >= 3) {
       return with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)
@@ -157,10 +157,7 @@ record TopicDescription(String name, Map<String, String> config) {
     return new NewTopic(name, 1, replicationFactor).configs(config);
   }
 
-  /**
-   * Returns the properties of an existing topic that would lose records or their order. Empty if
-   * there are none.
-   */
+  /** Returns a message for each setting of the existing topic that could lose or reorder records. */
   List<String> problems(int actualPartitions, Map<String, String> actual) {
     List<String> problems = new ArrayList<>();
     partitionProblem(name, actualPartitions)

@@ -22,21 +22,13 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Checks the topics of a role every two seconds: whether Kafka answers, and whether the topics
- * exist, are still the same and allow the role's access. Kafka's clients do not report this. If no
- * broker answers, they wait silently. If a topic was deleted and created again, they continue in
- * the middle. Runs on background threads.
- */
+/** Checks every two seconds that Kafka responds, and that this process's topics exist, are accessible and have not been recreated. Kafka's clients report none of this: they wait silently for a broker, and resume at the old offset in a recreated topic. Runs on background threads. */
 public final class TopicMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * The number of intervals between checks while the agent rests: just under the five minutes after
-   * which the client closes an idle connection.
-   */
+  /** The number of polling intervals between topic checks while the agent is idle. This is just under five minutes, after which Kafka's client would close the idle connection. */
   private static final int RESTING_INTERVALS = 140;
 
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
@@ -93,7 +85,7 @@ public final class TopicMonitor implements AutoCloseable {
     return watch;
   }
 
-  /** Checks only rarely while the condition is true. */
+  /** Reduces the frequency of the topic checks while the condition is true, for example while an agent is idle. */
   public void restWhen(BooleanSupplier condition) {
     isResting = condition;
   }

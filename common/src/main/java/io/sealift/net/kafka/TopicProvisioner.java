@@ -81,7 +81,7 @@ public final class TopicProvisioner {
     return topics.stream().filter(topic -> !present.contains(topic.name())).toList();
   }
 
-  /** Returns the topics that this process has created. */
+  /** Creates the missing topics, and returns their names. Omits topics that another process has created in the meantime. */
   private static Set<String> create(
       Admin admin, List<TopicDescription> missing, short replicationFactor)
       throws InterruptedException {
@@ -106,11 +106,7 @@ public final class TopicProvisioner {
     return created;
   }
 
-  /**
-   * Creates the regions' share groups. Otherwise a region's first agent would get work only after
-   * its second heartbeat. Only the creator of the task topic may call this method: a second call
-   * would hand out all tasks again.
-   */
+  /** Initializes each region's share group at offset 0, so that its first agent gets work without waiting for a second heartbeat. Call this only after creating the task topic: a second call would redeliver all tasks. */
   private static void setStartOffsets(Admin admin, List<RegionId> regions)
       throws InterruptedException {
     var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_TIMEOUT_MILLIS);

@@ -289,7 +289,7 @@ public final class TopicReader implements AutoCloseable {
         .atWarn()
         .addKeyValue("topics", names())
         .log("away for too long, reading the topic again");
-    // Restart at offset 0. Compaction keeps that offset valid, so if it is gone, records were lost.
+    // Restart at offset 0. It stays valid under compaction, so an offset error reveals data loss.
     positions.replaceAll((partition, position) -> 0L);
     handler.readingAgain();
     return true;
@@ -337,7 +337,7 @@ public final class TopicReader implements AutoCloseable {
       return true;
     } catch (RuntimeException e) {
       if (DataFormat.refusalIn(e).isPresent()) {
-        // An unsupported data format is no defect. The reader's owner reports it in one line.
+        // An unsupported data format is not a bug, so leave the error message to the caller.
         failure = e;
         handler.failed(e);
         return false;

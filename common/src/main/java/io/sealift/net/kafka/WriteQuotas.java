@@ -21,18 +21,13 @@ final class WriteQuotas {
   /** The shared producer's quota in bytes per second: about 1,000 copy requests. */
   private static final double PRODUCER = 1 << 20;
 
-  /**
-   * The quota in bytes per second for an account's producer, and for all agents of a region
-   * together: an agent at rest writes about 0.5 KiB/s.
-   */
+  /** The write quota in bytes per second. It applies to each account's producer, and to each region's agents combined. For comparison, an idle agent writes about 0.5 KiB/s. */
   private static final double LIMITED = 128 << 10;
 
   private WriteQuotas() {}
 
-  /**
-   * Sets the missing limits. A limit that an operator changed stays.
-   *
-   * @return the new limits, in words
+  /** Creates the missing write quotas for these Kafka users. Quotas that an operator has changed are kept.
+   * @return descriptions of the new quotas
    */
   static List<String> provision(Admin admin, Collection<String> users) throws InterruptedException {
     Map<ClientQuotaEntity, Map<String, Double>> present =
@@ -51,7 +46,7 @@ final class WriteQuotas {
         .toList();
   }
 
-  /** Removes the limits of regions that are gone. */
+  /** Removes the write quotas of removed regions. */
   static void remove(Admin admin, Collection<String> gone) throws InterruptedException {
     alter(admin, gone.stream().map(agent -> limit(agent, null)));
   }

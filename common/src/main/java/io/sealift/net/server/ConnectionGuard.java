@@ -40,11 +40,9 @@ import org.jspecify.annotations.Nullable;
  * address is known. Each port has few slots for anonymous connections, and known addresses have
  * further ones. So a flood needs little memory, and does not keep known addresses out.
  *
- * <p>If there are too many connections, the client with the most loses one: its oldest that waits
- * for a request, or otherwise its oldest. Clients behind one address count as one client.
+ * <p>If there are too many connections, the guard closes one from the client with the most connections. It picks the oldest connection that is waiting for a request, or else the oldest of all. Clients behind one address count as one client.
  *
- * <p>An idle timeout alone is not enough, because a client can send a byte now and then. So each
- * head and each body has its own deadline.
+ * <p>An idle timeout alone is not enough, because a client can send a byte now and then. So a request's headers and its body each have a deadline.
  */
 public final class ConnectionGuard {
   /**
@@ -59,10 +57,7 @@ public final class ConnectionGuard {
    */
   static final int KNOWN_PLACES = 64;
 
-  /**
-   * While this many evicted connections are still closing, a flooding client is refused at once.
-   * Otherwise honest clients would wait behind it.
-   */
+  /** The maximum number of evicted connections that may still be closing. At this limit, a flooding client's new connections are refused at once, so that they do not delay other clients. */
   static final int MAX_CLOSING = 16;
 
   /**
@@ -122,10 +117,7 @@ public final class ConnectionGuard {
                 port -> new HandshakeBudget(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
   }
 
-  /**
-   * Returns the guard's state of a request's connection. Needs the Vert.x of {@link
-   * ConnectionLimitingTransport}.
-   */
+  /** Returns the state that the guard tracks for the request's connection. The server must run on a Vert.x instance created by {@link ConnectionLimitingTransport}. */
   public static GuardedConnection connectionOf(HttpServerRequest request) {
     return connectionOf(((ConnectionBase) request.connection()).channel());
   }
@@ -134,9 +126,9 @@ public final class ConnectionGuard {
     return channel.attr(PLACE).get();
   }
 
-  /** Limits the requests that wait on a connection. A server calls it for each new connection. */
+  /** Installs the handlers that limit pipelined requests and defer the idle timeout. A server calls this for each new connection. */
   public static void watch(HttpConnection connection) {
-    // It is normal that a client goes away. Without this handler, the library logs each one.
+    // Ignore client disconnects, which are normal. Without this handler, Vert.x logs each one.
     connection.exceptionHandler(gone -> {});
     ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
     // Insert our handlers before that of Vert.x, which is the last in the pipeline.
@@ -145,7 +137,7 @@ public final class ConnectionGuard {
     pipeline.addBefore(last, null, new IdleWhileWorking());
   }
 
-  /** Keeps a connection open that is silent only because the server has not answered yet. */
+  /** Suppresses a connection's idle timeout while the server is still working on the response. */
   private static final class IdleWhileWorking extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
@@ -155,10 +147,7 @@ public final class ConnectionGuard {
     }
   }
 
-  /**
-   * Adds a connection that has no event loop yet. If there are too many, closes another one, or
-   * returns false.
-   */
+  /** Registers a newly accepted connection, before it gets an event loop. May evict another connection to make room. Returns false if the new connection must be refused. */
   synchronized boolean admit(Channel channel) {
     GuardedConnection place = new GuardedConnection(channel);
     if (!spendStart(place)) {
@@ -324,7 +313,7 @@ public final class ConnectionGuard {
       await(limits.idle().plus(limits.head()));
     }
 
-    /** Closes soon, because the response was sent before the whole request arrived. */
+    /** Closes the connection after a short delay. Used when the response was sent before the whole request arrived. */
     public void closeSoon() {
       await(LINGER);
     }

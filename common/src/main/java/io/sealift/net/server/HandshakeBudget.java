@@ -14,10 +14,7 @@ public final class HandshakeBudget {
   private final Map<String, Integer> used = new HashMap<>();
   private int leftForStrangers;
 
-  /**
-   * Sets the most new connections: for each known client, for each unknown client, and for all
-   * unknown clients together. A known client has shown valid credentials before.
-   */
+  /** Creates a budget with three limits on new connections: per known client, per unknown client, and for all unknown clients together. A known client has shown valid credentials before. */
   public HandshakeBudget(int perKnown, int perStranger, int allStrangers) {
     this.perKnown = perKnown;
     this.perStranger = perStranger;

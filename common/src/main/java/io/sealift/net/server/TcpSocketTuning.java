@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * their file descriptors. Without Linux, it does nothing. Thread-safe.
  */
 public final class TcpSocketTuning {
-  /** The time between two calls of {@link #keepAlive}. */
+  /** The interval between calls to {@link #keepAlive}. */
   static final Duration PERIOD = Duration.ofSeconds(10);
 
   /**
@@ -29,13 +29,10 @@ public final class TcpSocketTuning {
    */
   private static final int IDLE_SECONDS = 25;
 
-  /**
-   * The TCP maximum segment size (MSS) for packets of 1,280 bytes, which pass every usual tunnel.
-   * It adds 0.7 % of headers.
-   */
+  /** The TCP maximum segment size (MSS). It keeps packets at 1,280 bytes, small enough for all common tunnels, at the cost of 0.7 % more header overhead. */
   private static final int SEGMENT_BYTES = 1_240;
 
-  // Linux: <asm-generic/socket.h>, <netinet/in.h> and <linux/tcp.h>.
+  // Linux constants from <asm-generic/socket.h>, <netinet/in.h> and <linux/tcp.h>.
   private static final int SOL_SOCKET = 1;
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_MAXSEG = 2;
@@ -81,7 +78,7 @@ public final class TcpSocketTuning {
             socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, REPEAT_SECONDS);
             socket.setIntOpt(IPPROTO_TCP, TCP_KEEPCNT, REPEATS);
           }
-          // A library may turn keep-alive off while it prepares a new connection.
+          // Check keep-alive each time: a library may turn it off while it sets up a connection.
           if (!socket.isKeepAlive() && isOutside(socket.remoteAddress())) {
             socket.setKeepAlive(true);
           }

@@ -39,8 +39,8 @@ public record AuditEntry(
   /**
    * The client that requested the audited action.
    *
-   * @param account proved by the signature; absent if nothing was proved
-   * @param accessKeyId the key that signed the request; not proved if there is no account
+   * @param account the authenticated account; absent if the request was not authenticated
+   * @param accessKeyId the key that signed the request; unverified if {@code account} is absent
    * @param address where the request came from
    */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -52,17 +52,14 @@ public record AuditEntry(
     private static final int KEY_ID_CHARACTERS = 23;
     private static final int SHOWN_CHARACTERS = 8;
 
-    /**
-     * Returns a claimed access key id for the log. A longer text is cut, because a user may have
-     * sent the secret by mistake.
-     */
+    /** Prepares an unverified access key id for the audit log. An overlong value is truncated, because the user may have sent the secret by mistake. */
     public static String claim(String accessKeyId) {
       return accessKeyId.length() <= KEY_ID_CHARACTERS
           ? accessKeyId
           : accessKeyId.substring(0, SHOWN_CHARACTERS) + "...";
     }
 
-    /** Returns a client of which only the account is known. */
+    /** Returns a client identity that contains only the account. */
     public static Who of(Optional<String> account) {
       return new Who(account, Optional.empty(), Optional.empty(), Optional.empty());
     }

@@ -28,12 +28,10 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
     return settings.file().map(file -> new AuditReader(file, settings.kept(), MOST_LOOKED_AT));
   }
 
-  /**
-   * Selects records.
-   *
+  /** A query for audit records.
    * @param search any part of the record's line, for example an account or an id, in upper or lower
    *     case
-   * @param before an id: selects only older records
+   * @param before a record id; only older records are selected
    * @param limit 1 to 1000 records, by default 1000
    */
   public record Question(
@@ -85,7 +83,7 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
     return new Found(search.found, Optional.empty());
   }
 
-  /** Returns the file with the newest next record. */
+  /** Returns the reader that is positioned at the most recent record. */
   private static Optional<ReverseAuditFileReader> newest(List<ReverseAuditFileReader> files) {
     return files.stream()
         .filter(file -> file.next().isPresent())

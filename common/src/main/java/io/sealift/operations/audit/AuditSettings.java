@@ -11,11 +11,10 @@ import java.util.Optional;
 /**
  * Where a process writes its audit log.
  *
- * @param file the file for accepted actions; the {@link #files} for refused actions and for those
- *     above the rate limit are next to it. Without a file, records go into the log, under the
+ * @param file the file for accepted actions. The other two {@link #files}, for refused and for rate-limited actions, are in the same directory. If empty, records go into the application log, under the
  *     logger {@code sealift.audit}
- * @param size size at which a file is full
- * @param kept how many full files to keep of each of these three kinds
+ * @param size the size at which a file is rotated
+ * @param kept how many rotated files to keep of each of these three kinds
  */
 public record AuditSettings(Optional<Path> file, ByteSize size, int kept) {
   private static final ConfigKey<Path> FILE =

@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the audit log of one process. Accepted actions go into one file and refused ones into
  * another, so that neither can push out the other. {@link AuditRateLimiter} limits both for each
- * account. Accepted actions above the limit go into a third file. If a record cannot be written, it
- * goes into the log as an error, and the action continues. The reason is in {@code
+ * account. Accepted actions above the limit go into a third file. If a record cannot be written, it goes into the application log as an error, and the action continues. The reason is in {@code
  * docs/decisions/0007-audit-log.md}. Safe for use by many threads.
  */
 public final class AuditTrail implements AutoCloseable {
@@ -38,8 +37,8 @@ public final class AuditTrail implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(AuditTrail.class);
   private static final Logger RECORDS = LoggerFactory.getLogger(LOGGER_NAME);
-  // Escapes control characters, bidirectional ones and lookalikes, so that a line is printable
-  // ASCII.
+  // Escapes control and non-ASCII characters, such as bidirectional marks and homoglyphs, so that
+  // each line is printable ASCII.
   private static final ObjectWriter JSON =
       StrictJson.mapper().writerFor(AuditRecord.class).with(JsonWriteFeature.ESCAPE_NON_ASCII);
   private static final String DELETE = "\u007f";
@@ -49,7 +48,7 @@ public final class AuditTrail implements AutoCloseable {
   /**
    * The destinations of the records.
    *
-   * @param surplus for accepted actions above the limit of an account
+   * @param surplus receives the accepted actions that exceed an account's audit rate limit
    */
   public record Destinations(
       AuditDestination accepted, AuditDestination refused, AuditDestination surplus) {

@@ -13,10 +13,7 @@ import java.util.regex.Pattern;
 import org.apache.commons.io.input.ReversedLinesFileReader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a file of records and its older, numbered files, newest record first. Confined to one
- * thread.
- */
+/** Reads an audit file and its rotated predecessors, newest record first. Confined to one thread. */
 final class ReverseAuditFileReader implements Closeable {
   private static final int BLOCK_BYTES = 64 << 10;
   // Reads time and id without parsing the whole record, because a search may skip millions of
@@ -24,10 +21,8 @@ final class ReverseAuditFileReader implements Closeable {
   private static final Pattern BEGINNING =
       Pattern.compile("\\{\"time\":\"([^\"Z]{1,40})Z\",\"id\":\"([^\"]{1,200})\"");
 
-  /**
-   * A line that starts like a record.
-   *
-   * @param time without the Z at its end, so that the order of the texts is the order of the times
+  /** A line of the audit file that begins with a record's time and id.
+   * @param time the timestamp without its trailing Z, so that timestamps sort correctly as strings
    */
   record Line(String time, String id, String text) {}
 
@@ -43,7 +38,7 @@ final class ReverseAuditFileReader implements Closeable {
     advance();
   }
 
-  /** The newest line that {@link #advance} has not passed yet. */
+  /** Returns the current line without consuming it, or empty if no lines are left. {@link #advance} moves to the next older line. */
   Optional<Line> next() {
     return next;
   }
@@ -85,7 +80,7 @@ final class ReverseAuditFileReader implements Closeable {
           .setCharset(US_ASCII)
           .get();
     } catch (NoSuchFileException e) {
-      // The writer has just renamed the file.
+      // The file was rotated after the existence check above.
       return null;
     }
   }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * The files of one part of a backup.
  *
- * @param files by name
+ * @param files the content of each file, by file name
  */
 public record BackupContents(Map<String, byte[]> files) {
   public BackupContents {

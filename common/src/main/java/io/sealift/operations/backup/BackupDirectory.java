@@ -85,7 +85,7 @@ public final class BackupDirectory {
         present.put(
             version, Objects.requireNonNullElseGet(checked.get(version), () -> check(file)));
       } catch (NoSuchFileException e) {
-        // Another process has deleted an old backup.
+        // Skip the file: another process has deleted it since the directory was listed.
       }
     }
     checked = present;
@@ -102,10 +102,7 @@ public final class BackupDirectory {
     }
   }
 
-  /**
-   * Reads a small backup. Empty if it has been damaged since its check; then it is no longer
-   * listed.
-   */
+  /** Reads a small backup into memory. If the file is now damaged, returns empty and drops the backup from later listings. */
   public Optional<byte[]> read(StoredBackup stored) {
     try {
       byte[] file = Files.readAllBytes(stored.file());
@@ -185,7 +182,7 @@ public final class BackupDirectory {
   }
 
   /**
-   * Deletes the backups that {@link BackupRetention} does not keep, and the remains of crashes.
+   * Deletes the backups that {@link BackupRetention} does not keep, and unfinished files left by crashes.
    *
    * @param certain a lower bound of the current time, so that a clock that is ahead deletes nothing
    *     early
@@ -200,7 +197,7 @@ public final class BackupDirectory {
       checkedSince = certain;
       checked = Map.of();
     }
-    // A file that could not be read gets another chance, because the error may have passed.
+    // Drop the cached failures, so that files are read again after a temporary error.
     Map<FileVersion, Optional<StoredBackup>> intact = new HashMap<>(checked);
     intact.values().removeIf(Optional::isEmpty);
     checked = intact;

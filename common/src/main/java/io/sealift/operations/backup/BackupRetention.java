@@ -11,22 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Decides which of one machine's backups are kept where they are stored: at most 102 files. If a
- * hostile machine sends many backups, they displace only backups that arrived on the same day, and
- * never that day's first.
- */
+/** The retention policy for one machine's stored backups. It keeps at most 102 files. A flood of backups from a hostile machine can displace only backups from the same day, and never the first backup of that day. */
 public final class BackupRetention {
   private static final int NEWEST = 8;
 
-  /** How many days daily backups are kept. A destroyed key stays in them for as long. */
+  /** The number of days for which daily backups are kept. A destroyed key remains in these backups until they expire. */
   private static final int DAYS = 30;
 
-  /**
-   * How many key rings or clusters keep their last backup permanently. If there are more, the
-   * oldest are kept, so a hostile sender cannot displace real backups by inventing new key ring
-   * ids.
-   */
+  /** The maximum number of backup series (one per key ring or cluster) for which the last backup is kept permanently. Older series take priority, so a hostile sender cannot displace real backups by inventing key ring ids. */
   private static final int SERIES = 32;
 
   private BackupRetention() {}
@@ -40,7 +32,9 @@ public final class BackupRetention {
     return backups.stream().filter(one -> seen.add(one.backup().label().series())).toList();
   }
 
-  /** Returns the backups to delete. The list has the newest first. */
+  /** Returns the backups to delete.
+ * @param backups all stored backups, newest first
+ * @param certain a lower bound of the current time */
   static List<StoredBackup> expired(List<StoredBackup> backups, Instant certain) {
     List<StoredBackup> last = lastOfEachSeries(backups);
     List<StoredBackup> forEver = last.subList(Math.max(0, last.size() - SERIES), last.size());

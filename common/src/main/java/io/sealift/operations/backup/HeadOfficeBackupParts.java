@@ -19,15 +19,12 @@ import java.util.TreeMap;
  * The first section of the head office's backup, which holds named groups of files. The records of
  * the journal follow it, and both are compressed together.
  *
- * @param parts by name
+ * @param parts the groups of files, keyed by name
  */
 public record HeadOfficeBackupParts(Map<String, BackupContents> parts) {
   private static final int LEVEL = 6;
 
-  /**
-   * A zstd window of 16 MiB, because the images of a version repeat the same sketch, often far
-   * apart in the journal.
-   */
+  /** Selects a zstd window of 16 MiB. The journal repeats the same disk sketch for each image of a version, often far apart, and a large window compresses these repeats. */
   private static final int WINDOW_LOG = 24;
 
   public HeadOfficeBackupParts {

@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * The only recovery key that a site encrypts its key ring to. Only a command on the site's machine,
- * or this key's own signature, changes it. So a hostile head office cannot collect key rings.
- *
+/** The public recovery key that a site has pinned. The site encrypts its key ring backups only to this key. Replacing the key requires a command on the site's machine, or a successor signed by the pinned key. So a compromised head office cannot collect key rings.
  * @param directory contains the pinned public key, and the site's copies of the head office's
  *     backups
  */
@@ -47,10 +44,7 @@ public record PinnedRecoveryKey(Path directory) {
     return read().map(offered.all()::contains).orElse(true);
   }
 
-  /**
-   * Pins the newest key in the head office's chain of recovery keys, provided that the chain
-   * contains the key pinned so far, or no key is pinned yet.
-   *
+  /** Pins the newest key of the head office's recovery key chain. Does nothing if a key is already pinned and is not part of that chain.
    * @return whether the current key is now the pinned one
    */
   public boolean follow(RecoveryKeys offered) throws IOException {

@@ -25,7 +25,7 @@ public record PublicRecoveryKey(String encryption, String administrator, String 
     }
   }
 
-  /** Names the key, in 32 hexadecimal digits. */
+  /** Returns the key's fingerprint, as 32 hexadecimal digits. */
   public String fingerprint() {
     return Hashes.shortName(text().getBytes(StandardCharsets.UTF_8));
   }

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 
 /**
  * The secret that opens all backups of a cluster. Only the administrator has it. Its text is {@code
- * slr1-}, 32 random bytes in hexadecimal, and four digits of their SHA-256, which find a typo.
+ * slr1-}, 32 random bytes in hexadecimal, and four digits of their SHA-256 as a checksum against typos.
  * Immutable.
  */
 public final class RecoveryKey {
-  /** Begins the text of each key. */
+  /** The prefix of a recovery key in text form. */
   public static final String PREFIX = "slr1-";
 
   private static final String FORM = PREFIX + "[0-9a-f]{68}";
@@ -34,7 +34,7 @@ public final class RecoveryKey {
     return new RecoveryKey(secret);
   }
 
-  /** Finds the key in a text, such as a command's saved output. Empty if it has none, or a typo. */
+  /** Extracts a recovery key from text, such as a command's saved output. Returns empty if the text contains no key, or the key has a typo. */
   public static Optional<RecoveryKey> in(String text) {
     Matcher found = Pattern.compile(FORM).matcher(text);
     if (!found.find()) {
@@ -49,10 +49,7 @@ public final class RecoveryKey {
     return PREFIX + HexFormat.of().formatHex(secret) + Hashes.sha256Hex(secret).substring(0, 4);
   }
 
-  /**
-   * Returns this key as the suffix of a join token, for a key that serves only that join. The
-   * suffix lacks the usual prefix, so that users do not mistake it for their recovery key.
-   */
+  /** Formats this key for appending to a join token. Meant for a temporary key that is used for one join only. The usual prefix is omitted, so that users do not mistake it for their recovery key. */
   public String tokenSuffix() {
     return "." + text().substring(PREFIX.length());
   }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The public halves of a cluster's recovery keys. Each key has signed its successor, so a site can
  * follow a replacement without trusting the head office.
  *
- * @param successors the oldest first
+ * @param successors the later keys, oldest first
  */
 public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) {
   private static final String SUCCESSION = "sealift/1/recovery-key-successor";
@@ -23,8 +23,8 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
   /**
    * A recovery key that has replaced the one before it.
    *
-   * @param signature by the replaced key
-   * @param replacedKey encrypted to the new key, in base64, so that older backups stay readable
+   * @param signature the previous key's signature of the new key
+   * @param replacedKey the previous key, encrypted to the new key, in base64, so that older backups stay readable
    */
   public record Successor(PublicRecoveryKey key, String signature, String replacedKey) {}
 

@@ -51,7 +51,7 @@ public final class SealedBackup {
   /**
    * The unencrypted metadata of a backup, which can be read without the recovery key.
    *
-   * @param region whose key ring this is; empty for the head office
+   * @param region the region that owns the backed-up key ring; empty for the head office
    * @param series identifies the key ring or cluster that was backed up. The last backup of each
    *     series is kept
    * @param state a hash that is equal for two backups if nothing that matters has changed between
@@ -243,8 +243,7 @@ public final class SealedBackup {
    * Returns the plain content.
    *
    * @param maker the public key of the only machine that may have made this backup
-   * @throws IOException also if the backup has another recovery key or maker, or needs a newer
-   *     release
+   * @throws IOException if the backup cannot be read, was encrypted for another recovery key, was signed by another machine, or needs a newer Sealift release
    */
   public InputStream open(RecoveryKey key, String maker) throws IOException {
     if (!isFor(key.publicHalf())) {
@@ -259,8 +258,8 @@ public final class SealedBackup {
     DataFormat.require("the backup " + name, format, json);
     InputStream file = new BufferedInputStream(source.open());
     try {
-      // The file's first bytes determine the content's key. Comparing them detects a file that was
-      // swapped after its signature was checked.
+      // Detect a file that was swapped after its signature was checked. Comparing the first bytes
+      // is enough, because they determine the decryption key.
       file.mark(start.length);
       require(Arrays.equals(file.readNBytes(start.length), start));
       file.reset();

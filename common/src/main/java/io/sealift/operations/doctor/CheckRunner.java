@@ -91,10 +91,7 @@ public final class CheckRunner {
     return withoutConsequences(results);
   }
 
-  /**
-   * Marks failures that follow from another failed check as not checked, so that the user sees the
-   * root cause.
-   */
+  /** Changes a failed result to "not checked" if another failed check caused it, so that the user sees only the root cause. */
   public static List<CheckResult> withoutConsequences(Collection<CheckResult> results) {
     List<String> failed =
         results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();

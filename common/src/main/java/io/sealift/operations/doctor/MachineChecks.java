@@ -86,7 +86,7 @@ public final class MachineChecks {
             + " the service");
   }
 
-  /** Checks the first certificate of a PEM file. One that is not valid yet shows a wrong clock. */
+  /** Checks the validity period of the first certificate in a PEM file. A certificate that is not valid yet indicates a wrong clock. */
   public static CheckResult certificate(Path file, Instant now) throws IOException {
     file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
     X509Certificate certificate = Pem.certificates(file).get(0);
@@ -107,7 +107,8 @@ public final class MachineChecks {
                 .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), CertificateExpiry.REMEDY));
   }
 
-  /** Judges how far this machine's clock is ahead of the head office's, if that is known. */
+  /** Checks the clock skew between this machine and the head office.
+ * @param ahead how far this machine's clock is ahead; empty if unknown */
   public static CheckResult clock(Optional<Duration> ahead) {
     if (ahead.isEmpty()) {
       return CheckResult.notChecked("clock", "the head office's time is not known");

@@ -123,7 +123,7 @@ public final class NetworkChecks {
     }
   }
 
-  /** Names the cause of a connection that has failed. */
+  /** Diagnoses why a connection failed, and returns the cause as check results. */
   public static List<CheckResult> explain(String what, NetworkPathProbe path, IOException failure) {
     if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(ProxyException.class::isInstance)) {

@@ -15,15 +15,11 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Removes secrets from text that leaves the machine. Sealift logs none, but a library or a server
- * may repeat one in an error. A secret is found by its value if the machine has it, and otherwise
- * by its form. Thread-safe.
- */
+/** Removes secrets from text that leaves the machine. Sealift logs no secrets, but an error from a library or a server may contain one. Secrets known to this machine are matched by value, and all others by pattern. Thread-safe. */
 public final class SecretRedactor {
   public static final String HIDDEN = "[hidden]";
 
-  /** The minimum length of a known secret. A shorter value would also hide ordinary words. */
+  /** The minimum length of a secret to redact. Redacting shorter values would also hide ordinary words. */
   private static final int SHORTEST = 6;
 
   private static final int MAX_FILE_BYTES = 64 << 10;
@@ -37,8 +33,8 @@ public final class SecretRedactor {
   private static final List<Pattern> FORMS =
       Stream.of(
               "(?s)()-----BEGIN [A-Z ]*PRIVATE KEY.*?(?:-----END [A-Z ]*-----|\\z)",
-              // A URL keeps only its server, because the path of a webhook and the query of a
-              // download are secrets.
+              // Hide all of a URL except its scheme and server, because webhook paths and download
+              // queries are secrets.
               "(://)[^\\s\"]+(?=@)",
               "(?i)(https?://[^\\s/?\"]+[/?])[^\\s\"]+",
               "(\\b(?:Bearer|Basic) )[^\\s\"]+",
@@ -46,7 +42,7 @@ public final class SecretRedactor {
               "(?i)(\\b(?:x-[\\w-]{1,20}-token|cookie): )\\S+",
               // Matches Sealift's tokens and recovery keys, Vault tokens and AWS key ids.
               "()\\b(?:sl1\\.|slr1-|sealift(?:-session|-link|-login)?1\\.|hv[sbr]\\.|A[KS]IA)[^\\s\"]{12,}",
-              // Secrets of access keys, tickets and generated passwords. Ids are too short to
+              // Matches access key secrets, tickets and generated passwords. Ids are too short to
               // match, and hiding a digest does little harm.
               "()(?<![\\w+/-])(?=[\\w+/-]{0,40}[A-Z])(?:[\\w+-][\\w+/-]{39,}+=*|/[\\w+/]{42}=)",
               "()[a-zA-Z0-9]{40,}")

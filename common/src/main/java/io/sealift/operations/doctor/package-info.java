@@ -1,7 +1,4 @@
-/**
- * The checks that both the doctor and an agent run, and the rule that keeps secrets out of their
- * reports. Nothing here changes the machine.
- */
+/** Health checks shared by {@code sealift doctor} and the agents, and the redaction of secrets from their reports. Nothing here changes the machine. */
 @NullMarked
 package io.sealift.operations.doctor;
 

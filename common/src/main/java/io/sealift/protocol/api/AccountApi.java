@@ -72,7 +72,7 @@ public final class AccountApi {
 
   /**
    * @param scope absent if the key has all rights of its account
-   * @param lastUsedAt when the key was last used, up to an hour too early; absent if it was never
+   * @param lastUsedAt when the key was last used (the recorded time may lag by up to an hour); absent if it was never
    *     used
    * @param kafka true if the key has a certificate for Kafka
    */
@@ -105,9 +105,7 @@ public final class AccountApi {
       Optional<Boolean> kafka) {}
 
   /**
-   * @param successor the key that replaces this one and inherits its holds. Without a successor,
-   *     the key counts as stolen: the file checksums that its imports stated are no longer trusted,
-   *     and retention keeps the older versions that its imports replaced
+   * @param successor the access key that replaces the disabled key and inherits its holds. If absent, the disabled key is treated as stolen. File checksums from its imports are then no longer trusted, and the versions replaced by its imports are exempt from retention
    */
   public record DisableRequest(Optional<String> successor) {}
 
@@ -148,11 +146,9 @@ public final class AccountApi {
     }
   }
 
-  /**
-   * All that a producer needs to connect to Kafka. It works while its access key does.
-   *
-   * @param eventTopics the topics that it may read; the first one has the account's events
-   * @param consumerGroups the groups that it may join
+  /** The credentials and addresses that a producer needs to connect to Kafka. They are valid as long as the access key is valid.
+   * @param eventTopics the topics that the producer may read; the first one has the account's events
+   * @param consumerGroups the groups that the producer may join
    * @param authorities the certificates to trust, in PEM
    * @param certificate in PEM
    * @param privateKey in PEM and PKCS#8; returned only in this response
@@ -227,7 +223,7 @@ public final class AccountApi {
   /**
    * The storage of an account in a region.
    *
-   * @param storedBytes the size of its snapshots' files, with the finished segments of running jobs
+   * @param storedBytes the size of the account's snapshot files, including the finished segments of running jobs
    * @param quotaBytes absent if there is no limit
    */
   public record StorageUsage(

@@ -5,7 +5,7 @@ package io.sealift.protocol.api;
  *
  * @param <Q> the request: the body of a POST, and otherwise the query
  * @param <A> the answer
- * @param path a parameter starts with a colon
+ * @param path the URL path template, in which parameters start with a colon
  * @param repeatable whether a client may send the request again when it got no answer
  */
 @SuppressWarnings("UnusedTypeParameter") // Q makes the compiler check the request's type.

@@ -39,7 +39,7 @@ public final class BackupApi {
   /**
    * @param region absent for the head office
    * @param lastAt when the machine's last complete backup was stored
-   * @param file that backup, on the coordinator's machine
+   * @param file the path of the last backup, on the coordinator's machine
    * @param keptAt where other machines keep copies of the backup: regions, {@code head office}, or
    *     a directory
    * @param reason why the state is not {@code SAFE}
@@ -73,7 +73,9 @@ public final class BackupApi {
     SAFE,
     /** The last changes are being saved or sent. */
     PENDING,
-    /** The backup is current, but the cluster has no other machine. */
+    /**
+ * The backup is current, but the cluster has no second machine to store a copy on.
+ */
     LOCAL,
     /** The backup is current, but has not reached any of the other machines. */
     UNSENT,
@@ -88,16 +90,16 @@ public final class BackupApi {
   }
 
   /**
-   * @param recoveryKeys absent until the cluster has a recovery key
-   * @param files for each machine, the newest first
-   */
+ * @param recoveryKeys absent until the cluster has a recovery key
+ * @param files the backup files, with each machine's newest backup first
+ */
   public record BackupFilesJson(Optional<RecoveryKeys> recoveryKeys, List<BackupFileJson> files) {}
 
   /**
-   * @param region absent for the head office
-   * @param signer the public key that the cluster knows for the backup's maker
-   * @param inUse false for a key ring that the region has given up
-   */
+ * @param region absent for the head office
+ * @param signer the registered public key of the site or head office that made the backup
+ * @param inUse false for a key ring that the region has given up
+ */
   public record BackupFileJson(
       String backupId,
       Optional<RegionId> region,

@@ -20,7 +20,9 @@ public record BootFindings(
   public static final BootFindings NONE =
       new BootFindings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-  /** The boot modes that a file can show. */
+  /**
+ * The boot modes that can be detected in an imported file.
+ */
   public enum Firmware {
     BIOS,
     UEFI

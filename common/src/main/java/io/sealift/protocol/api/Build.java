@@ -28,8 +28,7 @@ public record Build(
 
   /** Whether a platform names Windows, in full or with a Proxmox OS type such as {@code win11}. */
   public static boolean isWindows(String platform) {
-    // Match the lower case, which is the form that publishers sign: some non-ASCII letters become
-    // ASCII in lower case.
+    // Convert to lower case first, as in the text that publishers sign. A case-insensitive match would miss non-ASCII letters whose lower case is ASCII.
     return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
   }
 

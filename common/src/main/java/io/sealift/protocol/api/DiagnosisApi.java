@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The REST routes for the doctor's results and the logs of sites. A site's own texts are in
- * quotation marks, because it may be hostile.
+ * The REST routes for the sites' logs and {@code sealift doctor} results. Text that comes from a site is put in quotation marks, because the site may be hostile.
  */
 @SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class DiagnosisApi {

@@ -8,22 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the coordinator has decided about an import. A later release may add outcomes, so the
- * present fields tell a client what to do: upload with a {@code transfer}, or else follow a {@code
- * jobId}.
- *
+ * The coordinator's decision about an import. A later Sealift release may add outcomes, so clients should act on the fields: upload if {@code transfer} is present, otherwise follow {@code jobId}. A <em>check</em> is a dry run of the import.
  * @param version absent with {@code DISKS_NEEDED}, and in a check that finds a new version
- * @param imageId the version's image in the import's region; absent with {@code DISKS_NEEDED}, and
- *     in a check
- * @param jobId the job to upload to, or the copy to follow; absent if there is nothing to do, and
- *     in a check
- * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
- *     full}; absent if there is nothing to upload
+ * @param imageId the version's image in the import's region; absent with {@code DISKS_NEEDED}, and in a check
+ * @param jobId the job to upload to, or the copy to follow; absent if there is nothing to do, and in a check
+ * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code full}; absent if there is nothing to upload
  * @param notices lines for people, about a decision that may surprise them
- * @param unfinished the other imports of this name that have not ended in this region, the newest
- *     first
- * @param toSign the data that a publisher must sign; only in a check (a dry run of the import), and
- *     only if the disks are known
+ * @param unfinished the other imports of this name that have not ended in this region, the newest first
+ * @param toSign the data that a publisher must sign; only in a check, and only if the disks are known
  */
 @RecordBuilder
 public record ImportAnswer(
@@ -51,12 +43,14 @@ public record ImportAnswer(
     /** An import of these disks is unfinished. Upload the segments that it lacks. */
     CONTINUES,
     /**
-     * Only other regions have this version. Upload the disks, so that they need not cross the link.
-     */
+ * The version exists, but only in other regions. The client uploads the disks, which saves a copy between regions.
+ */
     FILLS,
     /** The region has this version. Nothing is to be done. */
     UP_TO_DATE,
-    /** A copy brings this version from another region. Follow its job. */
+    /**
+ * A copy job transfers this version from another region. The client should follow that job.
+ */
     COPIES,
     /**
      * The request has no disk digests, and the coordinator does not recognize the file. The client
@@ -74,6 +68,8 @@ public record ImportAnswer(
    */
   public record ToSign(AccountId owner, int version, Build build, List<String> signers) {}
 
-  /** An import that runs, or that its client has given up. */
+  /**
+ * An import that is still running, or that was abandoned by its client.
+ */
   public record UnfinishedImport(int version, CopyJobId jobId) {}
 }

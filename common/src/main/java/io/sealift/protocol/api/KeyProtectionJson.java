@@ -8,11 +8,9 @@ import java.util.Optional;
 
 /**
  * The protection of a region's keys, and its health.
- *
  * @param problem why an agent cannot use the keys now
- * @param unprotectedImages with Vault: the older images that the key ring alone decrypts; of the
- *     caller's account, or of all accounts for administrators
- * @param unprotectedSnapshots the same for disks, also those without an image
+ * @param unprotectedImages for a region with Vault, the number of older images that can be decrypted without Vault. Counts the caller's images, or all images for administrators
+ * @param unprotectedSnapshots the corresponding number of snapshots, including those without an image
  * @param examples up to 10 of these images
  */
 public record KeyProtectionJson(

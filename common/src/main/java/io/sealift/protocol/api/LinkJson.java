@@ -6,11 +6,9 @@ import java.util.Optional;
 
 /**
  * Whether copies can go from one region to another. The target opens the connections.
- *
- * @param address of the source: the closed port, or else its block port
+ * @param address the source's unreachable port, or its block port if the link is open
  * @param problem why the link is closed
- * @param bytesPerSecond how fast one agent of the target last received, with the limits of that
- *     time
+ * @param bytesPerSecond the last measured receive rate of one target agent, under the rate limits that applied at the time
  */
 public record LinkJson(
     RegionId source,
@@ -21,8 +19,8 @@ public record LinkJson(
     Optional<Long> roundTripMicros,
     Optional<Long> bytesPerSecond) {
   /**
-   * The result of the last probe. Unknown: both regions have agents, but there is no result yet.
-   */
+ * The result of the link's last probe. {@code UNKNOWN} means that both regions have agents, but no probe has finished yet.
+ */
   public enum LinkState {
     OPEN,
     CLOSED,

@@ -22,7 +22,9 @@ public record ListFilter(Map<String, String> parameters) {
     return with("search", part);
   }
 
-  /** Selects the images or names that other accounts share, and not the own ones. */
+  /**
+ * Selects the images or names that other accounts share with the caller, instead of the caller's own.
+ */
   public ListFilter shared() {
     return with("owner", "others");
   }

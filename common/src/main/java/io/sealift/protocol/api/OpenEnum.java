@@ -4,9 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A value in an answer, to which a later release may add alternatives: an enum's constant, a key
- * reference or an address. It keeps the text, so an older client can still show the value.
- *
+ * A response value, such as an enum constant, whose possible values may grow in later Sealift releases. It keeps the raw text, so that an older client can still display an unknown value.
  * @param <T> the type of the values that this release knows; their {@code toString} is the text
  */
 @SuppressWarnings("UnusedTypeParameter") // T allows comparisons only with the right type.

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Why a request is refused. Each interface maps it to its own errors.
- *
+ * Why a request is refused. Each API maps a refusal to its own error format.
  * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
  * @param details the values in the text of the reason, in order
  */
@@ -26,7 +25,9 @@ public record Refusal(
      * The access key is valid, but suspended until an administrator confirms the cluster's restore.
      */
     SUSPENDED,
-    /** A limit or a rule forbids the request. */
+    /**
+ * A limit or policy forbids the request.
+ */
     FORBIDDEN,
     /** The object does not exist, or it belongs to another account. */
     NOT_FOUND,
@@ -37,7 +38,9 @@ public record Refusal(
     TOKEN_REUSED,
     /** The request has a body, but no {@code Content-Length} header. */
     LENGTH_REQUIRED,
-    /** The body is too long, or the request takes none. */
+    /**
+ * The request body is too large, or the endpoint does not accept a body.
+ */
     TOO_LARGE,
     /** The body is not JSON in UTF-8, or it is compressed. */
     UNSUPPORTED_MEDIA_TYPE,
@@ -47,12 +50,18 @@ public record Refusal(
     NO_SPACE,
     /** The data does not fit into the account's quota in the region. */
     QUOTA_EXCEEDED,
-    /** The cluster cannot do it now. The sender may repeat the request. */
+    /**
+ * The cluster is temporarily unable to handle the request. The sender may retry.
+ */
     UNAVAILABLE,
-    /** A defect, or a result that is too large for Kafka. */
+    /**
+ * An internal error: a bug in Sealift, or a result that is too large for Kafka.
+ */
     INTERNAL;
 
-    /** The status of an HTTP response. */
+    /**
+ * Returns the HTTP status code for this kind of refusal.
+ */
     public int status() {
       return switch (this) {
         case INVALID -> 400;

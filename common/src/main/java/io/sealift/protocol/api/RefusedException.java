@@ -1,6 +1,8 @@
 package io.sealift.protocol.api;
 
-/** Refuses a request. A refused request changes nothing. */
+/**
+ * Thrown when a request is refused. A refused request changes nothing.
+ */
 public class RefusedException extends RuntimeException {
   private final transient Refusal refusal;
 
@@ -37,7 +39,9 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(RefusalReason.NOT_PERMITTED, field, text);
   }
 
-  /** A limit or a rule forbids the request for every caller. */
+  /**
+ * Creates a refusal for a request that a limit or policy forbids, whoever the caller is.
+ */
   public static RefusedException forbidden(String field, String text) {
     return new RefusedException(RefusalReason.FORBIDDEN, field, text);
   }

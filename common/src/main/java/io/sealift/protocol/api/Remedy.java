@@ -41,7 +41,9 @@ public record Remedy(String purpose, String command, List<String> arguments) {
     return new Remedy(purpose, command, Stream.of(arguments).map(String::valueOf).toList());
   }
 
-  /** Proposes {@code restore}, with the arguments that it always needs. */
+  /**
+ * Returns a remedy that suggests the {@code restore} command with its required arguments and the given options.
+ */
   public static Remedy restore(String purpose, String... options) {
     Stream<String> needed = Stream.of("FILE", "--recovery-key", "KEYFILE");
     return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());

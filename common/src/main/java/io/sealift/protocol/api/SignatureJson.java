@@ -15,7 +15,9 @@ import java.util.Optional;
 public record SignatureJson(
     String signer, Optional<String> signerName, String text, String signature) {
 
-  /** Names the signer for people. */
+  /**
+ * Returns the signer for display: the key's name, if known, and its fingerprint.
+ */
   public String words() {
     return signerName.map(name -> "%s (%s)".formatted(name, signer)).orElse(signer);
   }

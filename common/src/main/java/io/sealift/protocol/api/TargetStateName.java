@@ -3,7 +3,9 @@ package io.sealift.protocol.api;
 import io.sealift.protocol.message.StrictJson;
 import java.util.Locale;
 
-/** The names of target states for users and gauges. */
+/**
+ * The state of a target, as shown to users and in metrics.
+ */
 public enum TargetStateName {
   WAITING,
   PREFLIGHT,
@@ -15,9 +17,8 @@ public enum TargetStateName {
   CANCELLED;
 
   /**
-   * Returns the constant that corresponds to a record class with which the journal stores a
-   * target's state.
-   */
+ * Returns the constant for one of the journal's target state classes.
+ */
   public static TargetStateName of(Class<?> typeOfState) {
     return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
   }

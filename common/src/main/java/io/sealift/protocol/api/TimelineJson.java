@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The history of a job's targets, in the order of the request. */
+/**
+ * The history of each target of a job, in the order in which the request listed the targets.
+ */
 public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
 
   /**
@@ -21,7 +23,9 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
   public record TargetTimeline(
       RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {}
 
-  /** A state, and when it started. */
+  /**
+ * A state of a target, and the time at which the target entered it.
+ */
   public record Step(
       OpenEnum<TargetStateName> state, Instant at, Optional<OpenEnum<FailureCode>> code) {}
 

@@ -11,9 +11,7 @@ import java.util.Optional;
 
 /**
  * One version, and its state in each region.
- *
- * @param digest names the plain bytes of its disks; absent if its import has failed. Until the
- *     import has ended, it is the importing client's unverified claim
+ * @param digest the hash of the disks' plain bytes; absent if the import has failed. During the import, the value comes from the client and is not verified yet
  * @param sizeBytes the size of all its disks
  * @param deleteAt when retention deletes it, unless it is pinned before
  * @param waitsFor the required regions that do not have it yet, unless they are left out
@@ -65,16 +63,15 @@ public record VersionJson(
   }
 
   /**
-   * A version in one region.
-   *
-   * @param state the status of its image there
-   * @param progress 0 to 100 percent
-   * @param reason what it waits for, why it cannot be used, or why retention keeps it
-   * @param paused true while its copy is paused, and otherwise absent
-   * @param bytesTotal the size of its blocks with data; only for a finished image
-   * @param bytesTransferred how much of that the region has received; absent if a rebuild found it
-   * @param storedBytes the size of its files, which are compressed; only for a finished image
-   */
+ * A version in one region.
+ * @param state the status of its image there
+ * @param progress 0 to 100 percent
+ * @param reason why the image is waiting, is unusable, or is kept by retention
+ * @param paused true while its copy is paused, and otherwise absent
+ * @param bytesTotal the size of its blocks with data; only for a finished image
+ * @param bytesTransferred how many bytes the region has received; absent for an image that a rebuild discovered
+ * @param storedBytes the size of its files, which are compressed; only for a finished image
+ */
   @RecordBuilder
   public record VersionCopy(
       RegionId region,

@@ -14,12 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Hours that repeat every week, as {@code mon-fri 08:00-18:00} or {@code sat,sun}. If the end is
- * before the start, they end on the next day.
- *
+ * Hours that repeat every week, as {@code mon-fri 08:00-18:00} or {@code sat,sun}. If the end is before the start, the period ends on the next day.
  * @param days on which the hours start
- * @param from in minutes after midnight
- * @param minutes the length on the clock, 1 to 1440
+ * @param from the start time, in minutes after midnight
+ * @param minutes the duration in wall-clock minutes, 1 to 1440
  */
 public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from, int minutes) {
   private static final List<String> DAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");

@@ -47,9 +47,8 @@ public class AgentRegistry {
     }
 
     /**
-     * Whether the agent was heard within this time. A time in the future means that the clock was
-     * set back. If the agent is alive, its next registration corrects the time.
-     */
+ * Whether the last registration is within {@code lately} of now, in either direction. A registration can lie in the future if the clock was set back.
+ */
     public boolean isWithin(Duration lately, Instant now) {
       return Duration.between(at, now).abs().compareTo(lately) <= 0;
     }
@@ -115,11 +114,9 @@ public class AgentRegistry {
   }
 
   /**
-   * Records that a roll call was sent to the region. Its resting agents must now register within
-   * the short timeout of busy agents, or they count as gone.
-   *
-   * @return whether any resting agent was not called yet
-   */
+ * Records that a roll call was sent to the region. Its resting agents must now register within the short timeout of busy agents, or they count as gone.
+ * @return true if this is the first roll call for at least one resting agent
+ */
   public synchronized boolean recordRollCall(RegionId region, Instant now) {
     List<LastRegistration> resting =
         of(region).stream()

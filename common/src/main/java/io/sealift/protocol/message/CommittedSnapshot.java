@@ -74,10 +74,8 @@ public record CommittedSnapshot(
   }
 
   /**
-   * Whether a disk of this size can have these segments and sizes. The check is needed because an
-   * untrusted region reports these values, and they decide the tasks and the reserved space in
-   * other regions.
-   */
+ * Whether the reported segments and sizes are plausible for a disk of this geometry. The values come from an untrusted region, and determine tasks and space reservations in other regions.
+ */
   public boolean fits(SnapshotGeometry geometry) {
     return dataSegments.length() == 2 * BlockBitmap.bytesFor(geometry.segmentCount())
         && segments().length() <= geometry.segmentCount()

@@ -22,9 +22,8 @@ public record Endpoint(String host, int port) {
   }
 
   /**
-   * Whether the host is valid in a URL. Callers build URLs from hosts that a site has chosen, and
-   * that must not throw.
-   */
+ * Whether the host name is valid in a URL. Sites supply these names, and an invalid one would cause an exception later, when a URL is built.
+ */
   private static boolean fitsUrl(String host) {
     try {
       return new URI("https://" + host).getHost() != null;

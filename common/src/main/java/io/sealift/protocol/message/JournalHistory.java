@@ -18,9 +18,8 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
   public static final int MOST_TERMS = 100;
 
   /**
-   * The time in which one coordinator owned the engine, and the journal's last revision in that
-   * time.
-   */
+ * A period in which one coordinator owned the engine, with the last journal revision of that period.
+ */
   public record Term(String id, long revision) {}
 
   public JournalHistory {
@@ -37,8 +36,7 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
     if (seen.journal() != end.journal()) {
       return seen.journal() > end.journal();
     }
-    // Do not report a loss if the seen state is older than all that this truncated history keeps,
-    // as happens when a site was offline for long.
+    // A site that was offline for long may have seen a position from before the oldest retained term. That does not indicate lost records.
     boolean mayBeDropped =
         earlier.size() == MOST_TERMS && seen.revision() < earlier.get(0).revision();
     return !mayBeDropped

@@ -38,15 +38,16 @@ public final class JsonMessageCodec<M> {
     this.reader = reader;
   }
 
-  /** Creates a codec for writers, and for messages of users. Unknown fields are errors. */
+  /**
+ * Creates a strict codec, which rejects unknown fields. Use it to write messages, and to read messages from users.
+ */
   public static <M> JsonMessageCodec<M> of(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), false);
   }
 
   /**
-   * Creates a codec that refuses a peer's message with unknown fields, and reports that it needs a
-   * newer release.
-   */
+ * Creates a strict codec: a message with unknown fields is rejected as needing a newer Sealift release.
+ */
   public static <M> JsonMessageCodec<M> whole(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), true);
   }

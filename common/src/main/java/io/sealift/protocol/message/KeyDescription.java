@@ -37,7 +37,9 @@ public record KeyDescription(
     description = TextSanitizer.of(description, MAX_DESCRIPTION);
   }
 
-  /** Returns the same key with the versions of {@code other}, if that description has more. */
+  /**
+ * Returns this description with the key versions of {@code other}, if {@code other} lists more versions.
+ */
   public KeyDescription withVersionsOf(KeyDescription other) {
     return other.version <= version ? this : withRotationOf(other);
   }
@@ -57,10 +59,8 @@ public record KeyDescription(
   }
 
   /**
-   * Merges this description with an older one from a backup. If either shows the key as unusable,
-   * the result does too. A deletion that only the backup shows was cancelled later, so the key is
-   * then only disabled.
-   */
+ * Merges this description with an older one from a backup, so that the key is enabled only if both say so. If only the backup shows the key as disabled or scheduled for deletion, the result is disabled, with no deletion scheduled.
+ */
   public KeyDescription reconciledWith(KeyDescription older) {
     return state != KeyState.ENABLED || older.state == KeyState.ENABLED
         ? this

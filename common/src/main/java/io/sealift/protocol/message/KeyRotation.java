@@ -13,7 +13,9 @@ import java.util.Optional;
  */
 public record KeyRotation(
     List<Instant> madeAt, Optional<Long> intervalSeconds, Optional<Instant> nextAt) {
-  /** For a key with one version and no automatic rotation. */
+  /**
+ * The rotation state of a key that has one version and no automatic rotation.
+ */
   public static final KeyRotation NONE =
       new KeyRotation(List.of(), Optional.empty(), Optional.empty());
 

@@ -6,12 +6,11 @@ import java.util.Optional;
 
 /**
  * Whether an agent reaches both ports of an agent in another region.
- *
  * @param source the other region
- * @param certificateSha256 names the agent that was tried, until it restarts
+ * @param certificateSha256 the certificate hash of the probed agent, which changes when that agent restarts
  * @param address the port that is closed, or else the block port
  * @param problem absent if both ports answer; at most 200 characters
- * @param roundTripMicros 0 with a problem
+ * @param roundTripMicros the round-trip time; 0 if the probe failed
  * @param bytesPerSecond how fast this agent last received from that region
  */
 public record LinkProbeResult(

@@ -7,13 +7,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Further addresses of an agent's machine, for example in its LAN or a VPN. In another network they
- * may lead to another machine, so use one only after the control port has shown the agent's
- * certificate there.
- *
+ * Alternative addresses of an agent's machine, for example in its LAN or a VPN. From another network, such an address may reach a different machine. So use an address only after its control port has presented the agent's certificate.
  * @param hosts up to 6 IP addresses, those of IPv6 in brackets
- * @param controlPort at these addresses, if a router forwards another port to it
- * @param blockPort at these addresses, if a router forwards another port to it
+ * @param controlPort the control port at these addresses, if port forwarding makes it differ from the advertised port
+ * @param blockPort the block port at these addresses, under the same condition
  */
 public record OtherAddresses(
     List<String> hosts, Optional<Integer> controlPort, Optional<Integer> blockPort) {

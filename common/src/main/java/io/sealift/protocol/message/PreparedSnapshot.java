@@ -4,7 +4,6 @@ import io.sealift.model.DataKeyId;
 import io.sealift.model.SnapshotId;
 
 /**
- * The result of preparing one target snapshot: the id of its sealed content, and its wrapped data
- * key.
+ * The result of preparing one target snapshot: its wrapped data key, and that key's id.
  */
 public record PreparedSnapshot(SnapshotId snapshotId, DataKeyId sealId, WrappedKey wrappedKey) {}

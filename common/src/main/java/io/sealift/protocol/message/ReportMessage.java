@@ -72,12 +72,10 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * A segment's file is durable.
-   *
-   * @param transferredBytes how many bytes the region received for this segment; less than the
-   *     segment has if an older version of the disk contains some of its blocks
-   * @param times how long the stages of the attempt took; only for copied segments
-   */
+ * Reports that a segment's file is durably stored.
+ * @param transferredBytes how many bytes the region received for this segment; less than the segment's size if an older version of the disk contains some of its blocks
+ * @param times how long the stages of the attempt took; only for copied segments
+ */
   record SegmentSealed(
       TaskHeader head,
       AttemptId attempt,
@@ -93,7 +91,9 @@ public sealed interface ReportMessage extends RegionMessage {
       }
     }
 
-    /** The report of an import, for which all plain bytes were received. */
+    /**
+ * Creates the report for an imported segment. All of its plain bytes count as transferred.
+ */
     public SegmentSealed(
         TaskHeader head,
         AttemptId attempt,
@@ -196,19 +196,15 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * Tells a rebuild about a version number that is already used, but may be in no manifest, for
-   * example because the version was deleted. The proof is an entry of the site's view that a
-   * coordinator has signed. Sent before {@link ManifestsRead}.
-   *
-   * @param entry the text of a signed image
-   */
+ * Tells a rebuild about a version number that is already taken although no manifest may mention it, for example because the version was deleted. The proof is an entry of the site's view that a coordinator has signed. Sent before {@link ManifestsRead}.
+ * @param entry the text of a signed image
+ */
   record NumberSeen(AgentId agentId, RegionId region, String entry, String signature)
       implements ReportMessage {}
 
   /**
-   * Returns a signed list of revoked rights from the site's view to the head office, which may have
-   * lost them in a restore. Sent before {@link ManifestsRead}.
-   */
+ * Sends the site's signed list of revocations back to the head office, which may have lost them in a restore. Sent before {@link ManifestsRead}.
+ */
   record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
       implements ReportMessage {}
 
@@ -217,19 +213,14 @@ public sealed interface ReportMessage extends RegionMessage {
       implements ReportMessage {}
 
   /**
-   * An agent has compared its key ring with the directives. It repeats the report while they
-   * differ.
-   *
-   * @param givenUpAt when keys of the region were last declared lost, as far as the agent knows.
-   *     The report is ignored if that has happened again since
-   * @param ring empty if the agent finds no ring, or cannot open it
-   * @param problem one line: why the agent cannot use its ring at all
-   * @param stopping whether the agent does not start because of the problem
-   * @param backupSigner the public key of the ring's backups; empty if the agent cannot use its
-   *     ring
-   * @param hasSnapshots whether the store has snapshots. Every report states it, because a new
-   *     journal must learn it from the first report that it gets
-   */
+ * Reports how an agent's key ring compares with the keys in the directives. The agent repeats the report as long as there are differences.
+ * @param givenUpAt when keys of the region were last declared lost, as far as the agent knows. The report is ignored if that has happened again since
+ * @param ring empty if the agent finds no ring, or cannot open it
+ * @param problem one line: why the agent cannot use its ring at all
+ * @param stopping whether the agent does not start because of the problem
+ * @param backupSigner the public key of the ring's backups; empty if the agent cannot use its ring
+ * @param hasSnapshots whether the store has snapshots. Every report states it, because a new journal must learn it from the first report that it gets
+ */
   @RecordBuilder
   record KeyRingChecked(
       AgentId agentId,

@@ -14,11 +14,9 @@ public final class SegmentTransferHandshake {
   private SegmentTransferHandshake() {}
 
   /**
-   * What the client sends: the key of this transfer, 32 new random bytes in base64.
-   *
-   * @param transfer how the agent asks for blocks, and whether it may send them compressed. By
-   *     default, {@code FULL}
-   */
+ * The client's request to start a transfer. {@code key} is the transfer's encryption key: 32 fresh random bytes in base64.
+ * @param transfer how the agent asks for blocks, and whether it may send them compressed. By default, {@code FULL}
+ */
   public record Start(String key, Optional<TransferMode> transfer) {
     // Omits the key, which must not be logged.
     @Override

@@ -3,10 +3,8 @@ package io.sealift.protocol.message;
 import java.util.List;
 
 /**
- * One snapshot to commit: its plan, its key, and the file of each segment that holds data, in
- * ascending order.
- *
- * @param catalog goes into the manifest
+ * One snapshot to commit: its plan, its key, and the file of each segment that holds data, in ascending order.
+ * @param catalog the catalogue entry to store in the manifest
  */
 public record SnapshotCommit(
     SnapshotPlan plan,

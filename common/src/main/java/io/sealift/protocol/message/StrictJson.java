@@ -172,7 +172,9 @@ public final class StrictJson {
    * no Jackson annotations.
    */
   private static final class Annotations extends JacksonAnnotationIntrospector {
-    /** Requires every parameter of a constructor, unless it is an {@link Optional}. */
+    /**
+ * Marks every constructor parameter as a required JSON field, unless it is an {@link Optional}.
+ */
     @Override
     public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
       return member instanceof AnnotatedParameter parameter

@@ -18,14 +18,11 @@ public sealed interface TaskMessage {
   TaskHeader head();
 
   /**
-   * Preflight: check the key, the space and the source, and create the snapshots' directories and
-   * data keys.
-   *
-   * @param account the account that requested the target; it must own a customer key
-   * @param spaceBytes the most bytes that the target will store
-   * @param grantTickets the ticket for each snapshot, in the order of {@code snapshots}; empty for
-   *     an import
-   */
+ * Preflight: check the key, the space and the source, and create the snapshots' directories and data keys.
+ * @param account the account that requested the target; if {@code key} is a customer key, this account must own it
+ * @param spaceBytes the most bytes that the target will store
+ * @param grantTickets the ticket for each snapshot, in the order of {@code snapshots}; empty for an import
+ */
   record PrepareTarget(
       TaskHeader head,
       AccountId account,
@@ -47,14 +44,12 @@ public sealed interface TaskMessage {
   }
 
   /**
-   * Copy one segment into this region.
-   *
-   * @param sourceDigest SHA-256 of the source's manifest, which names the segment's file
-   * @param grantTicket for the source's data key
-   * @param base an older version of the disk in this region. Its equal blocks are not transferred.
-   *     If it cannot be used, the whole segment is transferred
-   * @param patch present if the changed blocks may come as a patch against the base
-   */
+ * Copy one segment into this region.
+ * @param sourceDigest SHA-256 of the source's manifest, which names the segment's file
+ * @param grantTicket the ticket for fetching the source's data key
+ * @param base an older version of the disk in this region. Blocks that it already has are not transferred. If it cannot be used, the whole segment is transferred
+ * @param patch present if the changed blocks may come as a patch against the base
+ */
   @RecordBuilder
   record CopySegment(
       TaskHeader head,
@@ -83,12 +78,10 @@ public sealed interface TaskMessage {
   }
 
   /**
-   * The options for a {@link CopySegment} task that may receive its blocks as a patch.
-   *
-   * @param sourceHasBase whether the patch may use any bytes of the base, because the source may
-   *     read it anyway
-   * @param isPassedOn whether the region is a hub, and keeps the patch for its sites
-   */
+ * The options for a {@link CopySegment} task that may receive its blocks as a patch.
+ * @param sourceHasBase whether the source region has a readable copy of the base version. If so, the patch may refer to any bytes of the base, not only to whole pages
+ * @param isPassedOn whether the region is a hub, and keeps the patch for its sites
+ */
   record Patch(boolean sourceHasBase, boolean isPassedOn) {}
 
   /** Write the manifests of all the target's snapshots. */
@@ -171,7 +164,9 @@ public sealed interface TaskMessage {
     SET_ROTATION,
     DESCRIBE;
 
-    /** Whether the key cannot be used afterwards. */
+    /**
+ * Whether this change makes the key unusable.
+ */
     public boolean withdraws() {
       return this == DISABLE || this == SCHEDULE_DELETION;
     }

@@ -6,9 +6,8 @@ import java.util.Optional;
 /** How the blocks of a copy reach the target region. All modes produce the same copy. */
 public enum TransferMode {
   /**
-   * Uses a patch for the copies of a replication rule, under a rate limit, or if the link is slow
-   * enough for a patch to save time.
-   */
+ * Sends a patch if the copy belongs to a replication rule, if it is rate-limited, or if the link is slow enough for a patch to save time.
+ */
   AUTO,
   /** Sends the changed blocks whole, never as a patch. */
   PLAIN,

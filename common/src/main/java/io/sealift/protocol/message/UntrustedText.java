@@ -63,15 +63,16 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /**
-   * Quotes the text after its author: {@code AUTHOR reports: "…"}.
-   *
-   * @param author starts with its kind, as {@code host pve1}, because a host may be named Sealift
-   */
+ * Returns the text as an attributed quotation: {@code AUTHOR reports: "…"}.
+ * @param author the author's kind and name, such as {@code host pve1}. Without the kind, a host named "Sealift" could impersonate the program
+ */
   public String by(String author) {
     return author + " reports: " + quoted(text);
   }
 
-  /** Returns {@code "…"}, for a list under a heading that names the author. */
+  /**
+ * Returns the text in quotation marks, without attribution. Use it only where a heading already names the author.
+ */
   public String inQuotes() {
     return quoted(text);
   }
@@ -101,9 +102,8 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /**
-   * Replaces the quoted part of a line with an ellipsis, for a receiver such as a chat, which would
-   * render its markup and links.
-   */
+ * Replaces the quoted, untrusted part of a line with an ellipsis. Use it for destinations such as chat services, which would render markup and links in that part.
+ */
   public static String withoutQuotedText(String line) {
     return QUOTED.matcher(line).replaceFirst("\"…\"");
   }

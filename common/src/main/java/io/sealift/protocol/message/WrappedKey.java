@@ -13,7 +13,9 @@ import java.util.Base64;
  * @param blob the wrapped key, or Vault's ciphertext of it, in base64; at most 4096 characters
  */
 public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
-  /** Starts each ciphertext of Vault's transit engine. Its 6 bytes need no padding in base64. */
+  /**
+ * The prefix of every ciphertext from Vault's transit engine. It is 6 bytes long, so its base64 form has no padding.
+ */
   public static final String VAULT_START = "vault:";
 
   private static final String VAULT_START_BASE64 =

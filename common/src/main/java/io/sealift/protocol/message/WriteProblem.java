@@ -18,7 +18,9 @@ public record WriteProblem(Target target, WriteFailureCause cause) {
     STORE,
     KEY_RING,
     AUDIT_LOG,
-    /** A place that only a newer release knows. */
+    /**
+ * A storage location that only a newer Sealift release knows.
+ */
     @JsonEnumDefaultValue
     OTHER
   }

@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A part of a region's view, on the compacted topic {@code sealift.views.<region>}. The view is
- * split into pages, so that a change sends little over a slow link. A head names the pages of one
- * view, and follows them. No record is ever removed, so a site that was away for months misses no
- * deletion.
+ * A part of a region's view, on the compacted topic {@code sealift.views.<region>}. The view is split into pages, so that a change sends little over a slow link. After the pages comes a {@link ViewHead}, which lists the pages that form the view. No record is ever removed, so a site that was away for months misses no deletion.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface ViewMessage {
@@ -100,9 +97,8 @@ public sealed interface ViewMessage {
   }
 
   /**
-   * Asks the region's agents for their checks and their log. It has only a number, which the
-   * answers repeat. So the head office cannot make a site read a file or call an address.
-   */
+ * Asks the region's agents for their doctor results and logs. The only parameter is a request number, which the responses echo, so the head office cannot make a site read an arbitrary file or contact an arbitrary address.
+ */
   record DiagnosisWanted(long request) implements ViewMessage {
     @Override
     public String key() {
@@ -130,7 +126,9 @@ public sealed interface ViewMessage {
    * @param data in base64
    */
   record BackupPiece(String backupId, int size, int offset, String data) implements ViewMessage {
-    /** The largest backup that a site takes. */
+    /**
+ * The maximum size in bytes of a backup that a site accepts.
+ */
     public static final int MAX_SIZE = 4 << 20;
 
     public BackupPiece {

@@ -24,7 +24,9 @@ final class ConfigFile {
 
   private ConfigFile() {}
 
-  /** Returns the entries of a configuration file. A key that appears twice is a problem. */
+  /**
+ * Returns the entries of a configuration file. A key that appears twice is reported in {@code problems}.
+ */
   static Map<String, String> entries(Path file, List<String> problems) {
     Map<String, String> entries = new TreeMap<>();
     try {

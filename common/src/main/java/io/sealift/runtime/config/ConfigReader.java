@@ -190,7 +190,7 @@ public final class ConfigReader {
     String advice =
         SpellingSuggestion.find(given, names, distance)
             .map(name -> ", did you mean %s?".formatted(name))
-            // Name this release, because after a downgrade the setting may be of a newer one.
+            // Mention the version: after a downgrade, a setting may belong to a newer Sealift.
             .orElse(" of Sealift " + ProgramRelease.CURRENT.version());
     problems.add("%s: is not a setting%s".formatted(printable(given), advice));
   }

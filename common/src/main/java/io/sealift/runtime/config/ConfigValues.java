@@ -5,8 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The checked values of all declared settings. All texts were parsed before, so no value can be
- * refused here.
+ * The values of all declared settings. They are already parsed and validated, so reading one never causes a parse error.
  */
 public final class ConfigValues {
   private final Map<ConfigKey<?>, Object> values;

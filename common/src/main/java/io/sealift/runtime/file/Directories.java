@@ -61,9 +61,8 @@ public final class Directories {
   }
 
   /**
-   * Flushes a directory's entries to disk (fsync), and fails if the file system cannot sync
-   * directories. Use it for the only copy of images or keys.
-   */
+ * Flushes a directory's entries to disk (fsync), and fails if the file system cannot sync directories. Use it for data that may exist nowhere else, such as images or keys.
+ */
   public static void syncStrictly(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
@@ -88,7 +87,9 @@ public final class Directories {
     }
   }
 
-  /** Adds the path and the operation to a failure that has only the system's text. */
+  /**
+ * Adds the path and the operation to a plain {@link IOException}, whose message is only the operating system's error text.
+ */
   static IOException named(Path path, String operation, IOException failure) {
     if (failure.getClass() != IOException.class) {
       return failure;
@@ -196,7 +197,7 @@ public final class Directories {
     try {
       create(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
-      // Java 17 also throws this for a link to a directory.
+      // Java 17 also throws this exception if the path is a symbolic link to a directory.
       if (!Files.isDirectory(directory)) {
         throw new IOException("cannot use %s: it is not a directory".formatted(e.getFile()), e);
       }
@@ -204,8 +205,8 @@ public final class Directories {
   }
 
   /**
-   * Creates a missing directory and its parents so that all users can pass them, with any umask.
-   */
+ * Creates a directory and its parents if they are missing. All users can traverse the new directories, regardless of the umask.
+ */
   public static void createMissingPublic(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       createMissingPublic(of(directory));
@@ -258,7 +259,9 @@ public final class Directories {
     return file.toAbsolutePath().resolveSibling("");
   }
 
-  /** Says what has failed. Java's message for a missing or forbidden file is only its path. */
+  /**
+ * Returns a readable description of an I/O failure. Java's own message for a missing or inaccessible file contains only the path.
+ */
   public static String reason(IOException failure) {
     if (failure instanceof AccessDeniedException denied) {
       return denied.getFile() + ": permission denied";

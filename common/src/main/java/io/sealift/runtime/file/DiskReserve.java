@@ -15,11 +15,10 @@ public final class DiskReserve {
   private final long bytes;
 
   /**
-   * Creates a reserve on the disk of this directory.
-   *
-   * @param bytes how much must stay free
-   * @throws IOException if the disk does not answer
-   */
+ * Creates a reserve on the disk of this directory.
+ * @param bytes how much must stay free
+ * @throws IOException if the disk's free space cannot be determined
+ */
   public DiskReserve(Path directory, long bytes) throws IOException {
     this.directory = directory;
     this.bytes = bytes;
@@ -27,9 +26,8 @@ public final class DiskReserve {
   }
 
   /**
-   * Returns the free space by {@code java.io.File}, because {@code FileStore} would read the list
-   * of mounts, which a chroot may lack.
-   */
+ * Returns the disk's free space. Uses {@code java.io.File}, because {@code FileStore} reads the mount table, which may be missing in a chroot.
+ */
   private long usableBytes() throws IOException {
     long free = directory.toFile().getUsableSpace();
     if (free == 0 && totalBytes() == 0) {
@@ -51,7 +49,9 @@ public final class DiskReserve {
     return directory.toFile().getTotalSpace();
   }
 
-  /** Number of bytes that are free, with the reserve. */
+  /**
+ * Returns the number of free bytes, including the reserved space.
+ */
   public long allFreeBytes() throws IOException {
     return usableBytes();
   }

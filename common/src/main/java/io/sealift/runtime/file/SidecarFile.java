@@ -10,7 +10,9 @@ import java.nio.file.Path;
 public final class SidecarFile {
   private static final int MAX_NAME_BYTES = 255;
 
-  /** Leaves room for further suffixes, for example of a temporary file. */
+  /**
+ * The bytes of a file name that are reserved for further suffixes, such as that of a temporary file.
+ */
   private static final int RESERVE_BYTES = 15;
 
   private static final int MAX_BYTES_OF_CHARACTER = 3;

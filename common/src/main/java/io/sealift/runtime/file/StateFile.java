@@ -46,7 +46,9 @@ public final class StateFile<T> {
      */
     byte[] merge(byte[] older, T value) throws IOException;
 
-    /** Returns the error for a file that needs a newer release. It must keep the cause. */
+    /**
+ * Creates the exception for a file that only a newer Sealift release can read. The exception must have {@code cause} as its cause.
+ */
     IOException needsNewerRelease(Path file, NewerReleaseException cause);
   }
 
@@ -124,7 +126,9 @@ public final class StateFile<T> {
     }
   }
 
-  /** Returns the value, or empty after any failure. Use it for a value that may be lost. */
+  /**
+ * Returns the value, or empty after any failure. Use it only if losing the value is harmless.
+ */
   public Optional<T> readOrEmpty() {
     try {
       return read();

@@ -13,7 +13,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Finds out whether a directory takes writes. */
+/**
+ * Tests whether a directory is writable.
+ */
 public final class WriteProbe {
   /**
    * The size of the test write. Some file systems keep a smaller file in its inode, even if they

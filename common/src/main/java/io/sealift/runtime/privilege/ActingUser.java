@@ -9,13 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The Unix user and groups of a single thread. In a process started as root, a thread can drop its
- * privileges to another user, and regain them later. Threads and programs that it starts meanwhile
- * are that user too.
- *
- * <p>Load native libraries before such a change. They unpack themselves into temporary files, which
- * the other user would own and could replace.
- *
+ * The Unix user and groups of a single thread. In a process started as root, a thread can drop its privileges to another user, and regain them later. Threads and programs that it starts meanwhile also run as that user.
+ * <p>Load native libraries before such a change. They unpack themselves into temporary files, which the other user would own and could replace.
  * @param groups the primary group first
  */
 public record ActingUser(int uid, List<Integer> groups) {
@@ -65,7 +60,9 @@ public record ActingUser(int uid, List<Integer> groups) {
     return STARTED_AS_ROOT && CURRENT.get().uid == 0;
   }
 
-  /** Whether this thread of root acts as another user now. */
+  /**
+ * Whether this thread has switched from root to another user.
+ */
   public static boolean isSwitched() {
     return CURRENT.get().uid != 0;
   }
@@ -90,10 +87,9 @@ public record ActingUser(int uid, List<Integer> groups) {
   }
 
   /**
-   * Returns to root for a while, for files and programs that only root controls.
-   *
-   * @throws IOException if the kernel refuses the change of user
-   */
+ * Switches this thread back to root until the returned scope is closed. Use it only for files and programs that no other user controls.
+ * @throws IOException if the kernel refuses the change of user
+ */
   public static Scope enterRoot() throws IOException {
     return ROOT.enter();
   }

@@ -27,15 +27,16 @@ public final class RootPathChecks {
   private static final int MAX_LINKS = 40;
 
   /**
-   * The system property that turns off the checks of locations and contents. It is for containers,
-   * where root has no more rights than the owners of the files.
-   */
+ * The system property that turns off the {@code LOCATION} and {@code CONTENT} path checks. It is meant for containers, where root has no more rights than the owners of the files.
+ */
   private static final String TRUST_ALL = "sealift.trust-all-directories";
 
   /** The environment variables that name the directories with the logins and the cache. */
   private static final List<String> HOMES = List.of("HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME");
 
-  /** What must be safe from other users. */
+  /**
+ * How strictly a path must be protected against changes by other users.
+ */
   private enum Strictness {
     /**
      * Other users must not be able to change the path's directories and symbolic links. As in Git,
@@ -65,10 +66,9 @@ public final class RootPathChecks {
   private RootPathChecks() {}
 
   /**
-   * Refuses root's environment if it names a directory of another user, as after {@code su}.
-   *
-   * @throws UntrustedPathException if another user can change one of these directories
-   */
+ * When running as root, checks that {@code HOME} and the XDG variables do not point to another user's directories, as they may after {@code su}.
+ * @throws UntrustedPathException if another user can change one of these directories
+ */
   public static void requireHomes(Map<String, String> environment) throws IOException {
     for (String name : HOMES) {
       String value = environment.getOrDefault(name, "");
@@ -80,11 +80,10 @@ public final class RootPathChecks {
   }
 
   /**
-   * Checks a path without trusting the user who has called sudo.
-   *
-   * @param what names the path for the user, as {@code --run}
-   * @throws UntrustedPathException unless only root can change the path and its content
-   */
+ * Checks that only root can modify a path. Not even the user who called sudo is trusted.
+ * @param what a label for the path in the error message, such as {@code --run}
+ * @throws UntrustedPathException unless only root can change the path and its content
+ */
   public static void requireOnlyRoot(Path path, String what, String advice) throws IOException {
     Optional<String> flaw = whyUntrusted(path);
     if (flaw.isPresent()) {
@@ -144,10 +143,9 @@ public final class RootPathChecks {
   }
 
   /**
-   * Finds the first part of the path that another user can change.
-   *
-   * @throws NoSuchFileException for a missing part, because it may be a link a moment later
-   */
+ * Finds the first part of the path that another user can change.
+ * @throws NoSuchFileException if a path component is missing, because it could be created as a link right after this check
+ */
   static Optional<Exposure> exposure(Path path) throws IOException {
     try {
       return walk(path.toAbsolutePath(), Strictness.LOCATION, 0);
@@ -236,7 +234,7 @@ public final class RootPathChecks {
     }
 
     Optional<String> otherWriters(Strictness demand, boolean isLast) {
-      // In a directory like /tmp, others can add names, but cannot replace those of root.
+      // In a sticky directory like /tmp, other users can add files, but cannot replace root's.
       boolean protectsNames = !isDirectory || (mode & STICKY) != 0;
       if (isLink || (protectsNames && (!isLast || demand == Strictness.LOCATION))) {
         return Optional.empty();

@@ -76,10 +76,8 @@ public record ServiceUser(ActingUser user) {
   }
 
   /**
-   * Makes the service user the owner of root's files at and below a path, such as a password file
-   * that an operator has copied there. Silently skips links and files that it cannot change: if
-   * such a file is needed, the later access fails with its name.
-   */
+ * Recursively transfers root's files under a path to the service user, for example a password file that an operator has copied there. Silently skips links and files that cannot be changed, because a later access reports such a file by name.
+ */
   public void chownAll(Path path) {
     chownAll(path, 0);
   }

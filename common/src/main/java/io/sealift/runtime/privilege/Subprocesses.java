@@ -11,8 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Prepares every program that Sealift starts. A program gets only the variables that its caller
- * names, and root runs none that another user can replace. Thread-safe.
+ * Creates the process builders for all external programs. A subprocess gets only the environment variables that the caller selects. As root, it refuses programs that another user could replace. Thread-safe.
  */
 public final class Subprocesses {
   private static final String USUAL_PATH = "/usr/bin:/bin";
@@ -29,18 +28,19 @@ public final class Subprocesses {
         command, System.getenv(), name -> name.matches("PATH|LANG|LC_\\w+|TZ|TERM|NOTIFY_SOCKET"));
   }
 
-  /** Whether a variable's name suggests a secret. The address of a proxy may have a password. */
+  /**
+ * Whether an environment variable's name suggests that it holds a secret. Proxy variables count too, because a proxy URL may contain a password.
+ */
   public static boolean isSecret(String variable) {
     return variable.matches(
         "(?i).*(SECRET|PASSW|PASSPHRASE|TOKEN|CREDENTIAL|JAAS).*|.*_(KEY|LOGIN|PASS|PROXY)");
   }
 
   /**
-   * Prepares a program with those variables of an environment that it needs.
-   *
-   * @param command its first word is a path, or a name in this process's {@code PATH}
-   * @throws IOException as {@link #find}
-   */
+ * Creates a process builder that passes on only the environment variables that {@code isNeeded} accepts.
+ * @param command its first word is a path, or a name in this process's {@code PATH}
+ * @throws IOException as {@link #find}
+ */
   public static ProcessBuilder builder(
       List<String> command, Map<String, String> environment, Predicate<String> isNeeded)
       throws IOException {
@@ -86,7 +86,9 @@ public final class Subprocesses {
     throw failure;
   }
 
-  /** Returns the part of a {@code PATH} in which {@link #find} would accept a program. */
+  /**
+ * Filters a {@code PATH} down to the directories that {@link #find} trusts.
+ */
   public static String trusted(String searchPath) throws IOException {
     List<String> trusted = new ArrayList<>();
     for (String folder : folders(searchPath)) {

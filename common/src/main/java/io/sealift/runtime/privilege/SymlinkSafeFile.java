@@ -19,11 +19,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A file that root may read although another user controls its directory. From that directory on,
- * no link is followed. So that user cannot redirect root to another file. All other paths are used
- * as they are.
- *
- * <p>Each way to open one throws {@link UntrustedPathException} at such a link.
+ * A file that root can safely read although another user controls a directory on its path. Symbolic links below that directory are not followed, so the user cannot redirect root to another file. Paths without such a directory are opened normally.
+ * <p>All methods that open a file throw {@link UntrustedPathException} if they meet such a link.
  */
 public final class SymlinkSafeFile implements Closeable {
   private final Path path;
@@ -141,9 +138,8 @@ public final class SymlinkSafeFile implements Closeable {
   }
 
   /**
-   * Whether the opened file has no other hard link. Without {@code fs.protected_hardlinks}, a user
-   * can link any file of root into a directory, and remove that link again at any moment.
-   */
+ * Whether the opened file has exactly one hard link, and has not been unlinked. Without {@code fs.protected_hardlinks}, an attacker could hard-link one of root's files into the directory, and remove the link once it is opened.
+ */
   boolean hasOneName() throws IOException {
     return Files.isDirectory(path)
         || (Files.getAttribute(path, "unix:nlink").equals(1)
@@ -163,7 +159,9 @@ public final class SymlinkSafeFile implements Closeable {
    * separate class, so that commands that only need streams do not load JNA.
    */
   private static final class Descriptors {
-    /** O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Such an opening has no effect on the file. */
+    /**
+ * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Opening a file with O_PATH has no side effects.
+ */
     static final int ONLY_PATH = 010000000 | 02000000;
 
     static {

@@ -8,12 +8,16 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats work on its own thread. A defect is logged, and does not end the repetition. */
+/**
+ * Runs work periodically on a dedicated thread. An unexpected exception is logged, and does not stop later runs.
+ */
 public final class BackgroundScheduler implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BackgroundScheduler.class);
   private final ScheduledExecutorService executor;
 
-  /** Work that may wait. It is interrupted when the schedule is closed. */
+  /**
+ * A task that may block. It is interrupted when the scheduler is closed.
+ */
   @FunctionalInterface
   public interface Work {
     void run() throws InterruptedException;

@@ -3,8 +3,7 @@ package io.sealift.runtime.schedule;
 import java.time.Duration;
 
 /**
- * Exponential backoff, for each kind of retry. Each pause is twice as long as the one before, up to
- * a limit. {@link RetryLoop} waits for them.
+ * The exponential backoff policy for each kind of retry. The pause doubles after each try, up to a limit. {@link RetryLoop} does the waiting.
  */
 public enum Backoff {
   /**

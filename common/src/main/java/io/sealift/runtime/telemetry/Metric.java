@@ -16,7 +16,9 @@ public @interface Metric {
   /** The unit of the value; empty for a count. */
   String unit() default "";
 
-  /** The tags, separated by semicolons, with their values if these are fixed. */
+  /**
+ * The metric's tags, separated by semicolons. A tag with a fixed set of values lists them.
+ */
   String tags() default "";
 
   String meaning();

@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
 /** The metrics of one role in one process. Safe for use by many threads. */
 public final class Telemetry implements AutoCloseable {
   /**
-   * The upper bounds of every histogram. There are only a few, because each one is a time series.
-   */
+ * The bucket boundaries of all histograms. There are only a few, because each bucket adds a time series.
+ */
   public static final List<Duration> BUCKETS =
       LongStream.of(1, 5, 25, 100, 500, 1_000, 2_500, 10_000, 60_000, 300_000, 1_800_000, 7_200_000)
           .mapToObj(Duration::ofMillis)

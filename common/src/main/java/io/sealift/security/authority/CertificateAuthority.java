@@ -27,8 +27,7 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
- * A cluster's own certificate authority. It issues the certificates of coordinators and agents for
- * Kafka, and those of Kafka and the API.
+ * A cluster's own certificate authority. It issues Kafka client certificates for coordinators and agents, and server certificates for Kafka and the API.
  */
 public record CertificateAuthority(TlsCertificate self) {
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
@@ -63,11 +62,9 @@ public record CertificateAuthority(TlsCertificate self) {
   }
 
   /**
-   * Signs the same names and key again, when less than two thirds of the lifetime are left. It
-   * never shortens a certificate: the old one would stay valid, and the clock may be behind.
-   *
-   * @return empty if it is too early, or if the authority itself ends first
-   */
+ * Renews a certificate, keeping its names and key, once less than two thirds of {@code lifetime} remain. The new certificate never expires before the old one, even if the clock is behind.
+ * @return empty if renewal is not due, or if the authority expires no later than the old certificate
+ */
   Optional<X509Certificate> renewed(X509Certificate old, Instant now, Duration lifetime)
       throws IOException {
     Instant end = CertificateExpiry.of(old);

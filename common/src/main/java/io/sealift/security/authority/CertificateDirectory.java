@@ -26,13 +26,14 @@ import java.util.stream.Stream;
  * roles trust both until every role has a certificate of the new one.
  */
 public final class CertificateDirectory {
-  /** The authority's name in options and directories. */
+  /**
+ * The name of the certificate authority, as used in command-line options and as its directory name.
+ */
   public static final String AUTHORITY = "ca";
 
   /**
-   * RFC 5280's value for no expiry. An expiry that was computed from a wrong clock could be in the
-   * past once the clock is corrected.
-   */
+ * The expiry date of a CA certificate: RFC 5280's value for "never". A date computed from a wrong clock could be in the past once the clock is corrected.
+ */
   private static final Instant AUTHORITY_END = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Path root;
@@ -46,7 +47,9 @@ public final class CertificateDirectory {
     this.valid = valid;
   }
 
-  /** The changes so far, as lines for people. */
+  /**
+ * Returns a human-readable line for each change that this object has made.
+ */
   public List<String> done() {
     return List.copyOf(done);
   }
@@ -59,7 +62,9 @@ public final class CertificateDirectory {
     return Files.exists(authorityCertificates());
   }
 
-  /** The authority that signs, and then the old ones that are still trusted. */
+  /**
+ * Returns the trusted CA certificates: the current one first, followed by the older ones.
+ */
   public List<X509Certificate> authorities() throws IOException {
     return Pem.certificates(authorityCertificates());
   }
@@ -86,7 +91,9 @@ public final class CertificateDirectory {
     done.add(trusted.size() == 1 ? "created " + AUTHORITY : "replaced " + AUTHORITY);
   }
 
-  /** Trusts only the authority that signs now. */
+  /**
+ * Removes all certificate authorities except the current one from the trusted list.
+ */
   public void removeOldAuthorities() throws IOException {
     List<X509Certificate> authorities = authorities();
     if (authorities.size() > 1) {
@@ -107,9 +114,8 @@ public final class CertificateDirectory {
   }
 
   /**
-   * Creates a role's key and certificate. Keeps a certificate of this authority that names these
-   * hosts.
-   */
+ * Creates a role's key and certificate, unless the role already has a certificate from the current authority that covers these hosts.
+ */
   public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
     RoleCertificate role = role(name);
     if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) {
@@ -130,7 +136,9 @@ public final class CertificateDirectory {
     }
   }
 
-  /** Reads the authority that signs, with its key. */
+  /**
+ * Loads the current certificate authority, including its private key.
+ */
   public CertificateAuthority authority() throws IOException {
     return new CertificateAuthority(
         new TlsCertificate(
@@ -164,12 +172,16 @@ public final class CertificateDirectory {
     }
   }
 
-  /** Renews all certificates here. */
+  /**
+ * Renews every role certificate in this directory that is due for renewal.
+ */
   public void renewAll() throws IOException {
     roles().forEach(name -> renew(role(name)));
   }
 
-  /** Renews a certificate that is due, even after its expiry. Logs a failure. */
+  /**
+ * Renews the role's certificate if it is due for renewal or has expired. Failures are logged, not thrown.
+ */
   public void renew(RoleCertificate role) {
     try {
       Optional<X509Certificate> renewed = renewed(role.read());

@@ -12,9 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lets one machine join a region, and names the only authority that it may trust. Its text is
- * {@code sl1.AUTHORITY.SECRET}, both in base64url.
- *
+ * A token that lets one machine join a region, and pins the certificate authority that the machine must trust. The format is {@code sl1.AUTHORITY.SECRET}, with both parts in base64url.
  * @param authority the SHA-256 of the authority's certificate
  * @param secret 144 random bits
  */

@@ -107,9 +107,8 @@ public record RoleCertificate(Path directory) {
   }
 
   /**
-   * Writes the key and the certificate. Kafka's file comes last: a process that waits for this file
-   * then finds the others.
-   */
+ * Writes the key and the certificate. The file for Kafka is written last, so once it exists, all files exist.
+ */
   public void write(TlsCertificate issued) throws IOException {
     Directories.create(directory);
     String certificate = Pem.of(issued.chain());

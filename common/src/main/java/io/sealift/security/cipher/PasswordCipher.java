@@ -76,9 +76,8 @@ public final class PasswordCipher {
   }
 
   /**
-   * Derives the key of sealed bytes from this password. {@link #open} then tells whether the
-   * password is right. Empty if the bytes have another format.
-   */
+ * Derives a cipher for the sealed bytes from the password, or returns empty if their format is unknown. A wrong password is detected only by {@link #open}.
+ */
   public static Optional<PasswordCipher> of(String password, byte[] sealed) {
     if (sealed.length < OVERHEAD) {
       return Optional.empty();
@@ -92,9 +91,8 @@ public final class PasswordCipher {
   }
 
   /**
-   * Whether a newer format version has sealed the bytes. False if they decrypt as the current
-   * version, because then only the version field is damaged.
-   */
+ * Whether the bytes were encrypted in a newer format version. Returns false if they can be decrypted in the current format, which means that only their version field is corrupt.
+ */
   public static boolean isNewer(byte[] sealed, List<String> passwords) {
     int version = sealed.length < OVERHEAD ? 0 : ByteBuffer.wrap(sealed).getInt();
     if (version <= VERSION || version > Byte.MAX_VALUE) {

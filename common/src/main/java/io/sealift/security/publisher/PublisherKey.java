@@ -24,12 +24,9 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
       Pattern.compile("(?:(.*?)\\s)??((?:sk-)?(?:ssh|ecdsa)-\\S+)\\s+(AAAA\\S+)(.*)");
 
   /**
-   * Reads a line of a {@code .pub} file, or of a file of allowed signers.
-   *
-   * @throws IllegalArgumentException if the line has options, or no usable key. The message is
-   *     meant to follow the line's location. It never quotes the line, which may be part of a
-   *     private key
-   */
+ * Reads a line of a {@code .pub} file, or of a file of allowed signers.
+ * @throws IllegalArgumentException if the line has options, or no usable key. Callers prefix the message with the line's location. The message never quotes the line, which may be part of a private key
+ */
   public static PublisherKey parse(String line) {
     Matcher parts = LINE.matcher(line.strip());
     if (line.length() > PublisherSignature.MAX_CHARACTERS || !parts.matches()) {

@@ -9,18 +9,15 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with the signed text. An
- * instance is not necessarily valid: use {@link #verify} to check it.
- *
+ * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with the signed text. An instance is not necessarily valid: use {@link #verify} to check it.
  * @param signer the fingerprint of its key, as in {@link PublisherKey}
- * @param text of an {@link PublisherStatement}
- * @param value base64, in one line
+ * @param text the signed text of a {@link PublisherStatement}
+ * @param value the signature as one line of base64
  */
 public record PublisherSignature(String signer, String text, String value) {
   /**
-   * The SSH signature namespace. It keeps a signature of a Git commit or of a file from counting as
-   * one of an image.
-   */
+ * The SSH signature namespace. It prevents a signature of a Git commit or a file from being accepted as an image signature.
+ */
   public static final String NAMESPACE = "sealift";
 
   /** The longest signature or key line. It is enough for RSA with 8192 bits. */
@@ -38,14 +35,11 @@ public record PublisherSignature(String signer, String text, String value) {
   }
 
   /**
-   * Checks a signature. Anybody can make one, so the caller must still decide whether it trusts the
-   * signer.
-   *
-   * @param given as {@code ssh-keygen} writes it, or only its base64
-   * @return empty if it is not a signature of this statement
-   * @throws IllegalArgumentException if it is malformed, or its key cannot be used. The message has
-   *     no subject, so the caller must prefix one
-   */
+ * Checks a signature. Anybody can make one, so the caller must still decide whether it trusts the signer.
+ * @param given the signature as {@code ssh-keygen} writes it, or only its base64 body
+ * @return empty if it is not a signature of this statement
+ * @throws IllegalArgumentException if the signature is malformed, or its key is unusable. Callers prefix the message with a name for the signature
+ */
   public static Optional<PublisherSignature> verify(PublisherStatement statement, String given) {
     SshWireFormat.require(given.length() <= MAX_CHARACTERS);
     byte[] whole = decode(given.replace(BEGIN, "").replace(END, "").replaceAll("\\s", ""));
@@ -94,7 +88,9 @@ public record PublisherSignature(String signer, String text, String value) {
     }
   }
 
-  /** Whether this signature was checked for this statement. */
+  /**
+ * Whether the signed text equals this statement. Does not verify the signature.
+ */
   public boolean isOf(PublisherStatement statement) {
     return text.equals(statement.text());
   }

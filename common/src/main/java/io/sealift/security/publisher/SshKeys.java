@@ -30,12 +30,17 @@ final class SshKeys {
   private static final int LEAST_RSA_BITS = 2048;
   private static final int MOST_RSA_BITS = 8192;
 
-  /** What precedes the point in the X.509 form of an Ed25519 key (RFC 8410). */
+  /**
+ * The fixed prefix that precedes the raw key bytes in the X.509 encoding of an Ed25519 key (RFC 8410).
+ */
   private static final byte[] X509_START = HexFormat.of().parseHex("302a300506032b6570032100");
 
   /** Verifies signatures with one public SSH key. */
   interface Verifier {
-    /** Whether the key has made this signature, whose algorithm has this name in SSH. */
+    /**
+ * Verifies a signature of the message with this key.
+ * @param algorithm the SSH name of the signature algorithm
+ */
     boolean verifies(String algorithm, byte[] signature, byte[] message)
         throws GeneralSecurityException;
   }
@@ -97,7 +102,7 @@ final class SshKeys {
 
   private static Verifier ecdsa(String type, int bits, byte[] point) {
     int length = (bits + Byte.SIZE - 1) / Byte.SIZE;
-    // An uncompressed point: 4, x and y.
+    // An uncompressed EC point is the byte 4, followed by the x and y coordinates.
     SshWireFormat.require(point.length == 1 + 2 * length && point[0] == 4);
     ECPoint place =
         new ECPoint(

@@ -24,7 +24,9 @@ final class SshWireFormat {
     return all.array();
   }
 
-  /** Reads bytes that have no length before them. */
+  /**
+ * Reads a fixed number of bytes, without a length prefix.
+ */
   byte[] take(int length) {
     require(length >= 0 && length <= bytes.remaining());
     byte[] taken = new byte[length];

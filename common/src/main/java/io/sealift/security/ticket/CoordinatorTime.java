@@ -19,17 +19,15 @@ public final class CoordinatorTime {
   private volatile boolean isLive;
 
   /**
-   * How far the coordinator's clock was ahead of the cluster's confirmed time, which does not
-   * follow a clock jump at once, in the last announcement.
-   */
+ * The coordinator's clock reading minus the cluster's confirmed time, as of the last announcement. They differ after a clock jump, which the confirmed time follows only with a delay.
+ */
   private Duration unconfirmed = Duration.ZERO;
 
   /**
-   * Starts without a message from a coordinator.
-   *
-   * @param wallClock this machine's clock
-   * @param steady a clock that does not jump
-   */
+ * Creates an estimator that has not heard from a coordinator yet.
+ * @param wallClock this machine's clock
+ * @param steady a clock that does not jump
+ */
   public CoordinatorTime(InstantSource wallClock, InstantSource steady) {
     this.wallClock = wallClock;
     this.steady = steady;
@@ -37,19 +35,17 @@ public final class CoordinatorTime {
   }
 
   /**
-   * The saved estimate of the coordinators' time, from which a restarted agent continues.
-   *
-   * @param heardAt the time of the last announcement
-   * @param now that time, plus the time that the agent has run since
-   */
+ * The saved estimate of the coordinators' time, from which a restarted agent continues.
+ * @param heardAt the time of the last announcement
+ * @param now {@code heardAt} plus the agent's running time since that announcement
+ */
   public record Estimate(Instant heardAt, Instant now) {}
 
   /**
-   * Updates the estimate from a coordinator's announcement that has just arrived.
-   *
-   * @param at the coordinator's clock reading
-   * @param confirmed the cluster's confirmed time, which does not follow a clock jump at once
-   */
+ * Updates the estimate from a coordinator's announcement that has just arrived.
+ * @param at the coordinator's clock reading
+ * @param confirmed a time that has certainly been reached, even if the coordinator's clock has jumped ahead
+ */
   public synchronized void recordAnnouncement(Instant at, Instant confirmed) {
     unconfirmed = Duration.between(confirmed, at);
     heardAt = at;
@@ -58,10 +54,8 @@ public final class CoordinatorTime {
   }
 
   /**
-   * Advances the estimate of the coordinators' time to a value from before this agent's start,
-   * saved or announced. Never moves the estimate back, and does nothing once a live announcement
-   * has arrived.
-   */
+ * Resumes from a time estimate that was saved or announced before this agent started. Never moves the current estimate back, and does nothing once a live announcement has arrived.
+ */
   public synchronized void resume(Estimate past) {
     if (isLive) {
       return;
@@ -83,30 +77,30 @@ public final class CoordinatorTime {
     return isLive ? Optional.of(Duration.between(heardAt, now())) : Optional.empty();
   }
 
-  /** Returns the coordinators' time. Returns this machine's time if no other is known. */
+  /**
+ * Returns the coordinators' estimated time, or this machine's time if there is no estimate yet.
+ */
   public Instant now() {
     return ahead.map(more -> steady.instant().plus(more)).orElseGet(wallClock::instant);
   }
 
-  /** How far this machine's clock is ahead. Empty until a coordinator is heard. */
+  /**
+ * Returns how far this machine's clock is ahead of the coordinators' time. Empty until a coordinator has announced its time.
+ */
   public Optional<Duration> clockOffset() {
     return isLive ? Optional.of(Duration.between(now(), wallClock.instant())) : Optional.empty();
   }
 
   /**
-   * Returns an upper estimate of the current time: the later of the coordinators' clock and their
-   * confirmed time, which does not follow a clock jump at once. Use it to start a period that must
-   * not end early.
-   */
+ * Returns an upper estimate of the current time, for starting a period that must not end early. This is the coordinators' time, ignoring any backward clock jump that is not confirmed yet.
+ */
   public synchronized Instant latest() {
     return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
   }
 
   /**
-   * Returns a lower bound of the current time, for actions that cannot be undone: the earliest of
-   * this machine's, the coordinators' and the confirmed time. Before the first announcement,
-   * returns the epoch.
-   */
+ * Returns a lower bound of the current time, for actions that cannot be undone: the minimum of the local clock, the coordinators' clock and the cluster's confirmed time. Returns the epoch until a coordinator has announced its time.
+ */
   public synchronized Instant lowerBound() {
     return isLive
         ? Collections.min(List.of(wallClock.instant(), now(), now().minus(unconfirmed)))

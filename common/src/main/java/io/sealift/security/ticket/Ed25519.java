@@ -77,7 +77,9 @@ public final class Ed25519 {
     }
   }
 
-  /** Returns a name that is computed from the key, so that two keys never have the same name. */
+  /**
+ * Returns a unique id that is derived from the public key.
+ */
   public static String nameOf(PublicKey key) {
     return Hashes.sha256Hex(key.getEncoded()).substring(0, NAME_LENGTH);
   }

@@ -2,9 +2,13 @@ package io.sealift.security.ticket;
 
 import io.sealift.model.release.NewerReleaseException;
 
-/** A ticket that is refused: forged, expired, signed by an unknown key, or for something else. */
+/**
+ * Thrown if a ticket is forged, has expired, is signed by an unknown key, or does not cover the request.
+ */
 public final class TicketRefusedException extends Exception {
-  /** Takes a one-line reason, which must not quote the ticket. */
+  /**
+ * Creates the exception with a one-line reason, which must not quote the ticket.
+ */
   public TicketRefusedException(String reason) {
     super(reason);
   }

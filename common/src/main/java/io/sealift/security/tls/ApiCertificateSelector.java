@@ -20,18 +20,15 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the certificate for each connection to the API. A client gets the configured certificate,
- * which may be a public one. It gets the cluster's if it asks for that with {@link
- * ClusterSocketFactory}, or uses a name that the configured one lacks. Thread-safe.
+ * Chooses the server certificate for each API connection. The default is the configured certificate, which may come from a public CA. The cluster's own certificate is used if the client requests it through {@link ClusterSocketFactory}, or if the configured certificate does not cover the requested host name. Thread-safe.
  */
 public final class ApiCertificateSelector extends X509ExtendedKeyManager {
   private final Supplier<TlsCertificate> configured;
   private final Supplier<TlsCertificate> ofCluster;
 
   /**
-   * The chosen certificates by alias. Java asks for the key and the chain in two steps, and a
-   * renewal may come between.
-   */
+ * The chosen certificates by alias. They are remembered because Java requests the key and the chain separately, and the certificate may be renewed between the two calls.
+ */
   private final Map<String, TlsCertificate> chosen = new ConcurrentHashMap<>();
 
   public ApiCertificateSelector(
@@ -63,12 +60,10 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
   }
 
   /**
-   * Sets the ALPN protocols by which a client asks for the cluster's certificate. Call it for each
-   * new engine before its handshake.
-   */
+ * Sets the ALPN protocols by which a client asks for the cluster's certificate. Call it for each new {@link SSLEngine} before its handshake.
+ */
   public void prepare(SSLEngine engine) {
-    // A fixed list instead of an ALPN selector, because TLS 1.2 would call it only after the choice
-    // of the certificate.
+    // Use a fixed protocol list, because TLS 1.2 would call an ALPN selector only after choosing the certificate.
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(
         Stream.concat(authorityOf(own()).stream(), Stream.of("http/1.1", "http/1.0"))

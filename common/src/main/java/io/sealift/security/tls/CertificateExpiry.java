@@ -7,7 +7,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Checks when certificates expire, and describes it in messages. */
+/**
+ * Checks certificates for expiry, and formats their expiry dates for messages.
+ */
 public final class CertificateExpiry {
   /** Users are warned this long before a certificate expires. */
   public static final Duration WARNING = Duration.ofDays(30);

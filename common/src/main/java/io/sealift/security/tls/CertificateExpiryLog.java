@@ -9,13 +9,17 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log lines about the end and the renewal of certificates. Confined to one thread. */
+/**
+ * Logs the expiry and renewal of certificates. Confined to one thread.
+ */
 public final class CertificateExpiryLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(CertificateExpiryLog.class);
 
   private final Map<String, Instant> quietUntil = new HashMap<>();
 
-  /** Warns about a certificate once a day, and when it expires. */
+  /**
+ * Logs a warning about an expiring certificate, at most once a day, plus once when the certificate has just expired.
+ */
   public void warn(String name, Instant end, Instant now) {
     quietUntil.values().removeIf(until -> until.isBefore(now));
     String reason = name + " " + CertificateExpiry.describe(end, now);

@@ -11,9 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects when a certificate's files are replaced, and passes on the new certificate. While the two
- * files do not belong together, the old certificate stays: perhaps only one of them was replaced so
- * far. Checks every ten seconds, on a separate thread.
+ * Watches a certificate file and its key file, and reports a new certificate. While the two files do not match, for example because only one has been replaced yet, the old certificate stays in use. Checks every ten seconds, on a separate thread.
  */
 public final class CertificateMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(CertificateMonitor.class);
@@ -68,7 +66,9 @@ public final class CertificateMonitor implements AutoCloseable {
     return current;
   }
 
-  /** Why the files could not be used at the last check. */
+  /**
+ * Returns why the certificate or key file was unusable at the last check, or empty if both were valid.
+ */
   public Optional<String> problem() {
     String reason = problem;
     return reason.isEmpty() ? Optional.empty() : Optional.of(reason);

@@ -47,10 +47,8 @@ public final class CertificateProblem {
   }
 
   /**
-   * Whether a handshake failed because the certificate is for another host. In the JDK, only the
-   * name check throws a bare {@link CertificateException}. Our check of a pinned certificate does
-   * so too, so do not use this for agents.
-   */
+ * Whether a handshake failed because of a host name mismatch, which the JDK signals with a plain {@link CertificateException}. Do not use this for connections to agents, where a certificate pinning failure throws the same exception.
+ */
   public static boolean hasWrongName(Throwable failure) {
     return failure instanceof SSLException
         && failure.getCause() instanceof CertificateException refusal

@@ -18,9 +18,8 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
   }
 
   /**
-   * Checks that both files are set and belong together. It ignores the expiry, because the clock
-   * may be wrong, and a role that fails on its settings is not restarted.
-   */
+ * Checks that the certificate and key files are both configured and match. Expiry is not checked, because the clock may be wrong, and a process that exits with a configuration error is not restarted.
+ */
   @Override
   public List<String> problems(ConfigValues values) {
     boolean hasCertificate = values.find(certificate).isPresent();

@@ -12,13 +12,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Sockets for the API that trust only the given authorities. They name a cluster's authority in the
- * handshake, so that {@link ApiCertificateSelector} shows the cluster's certificate and no public
- * one. The name travels as an application protocol (ALPN), which other servers ignore. The server's
- * name (SNI) stays true, because firewalls and load balancers decide by it. Thread-safe.
+ * Creates TLS sockets for the API that trust only the given authorities. The handshake names the cluster's authority, so that {@link ApiCertificateSelector} presents the cluster's certificate instead of a public one. That name is sent as an application protocol (ALPN), which other servers ignore. The server name (SNI) is left unchanged, because firewalls and load balancers route by it. Thread-safe.
  */
 public final class ClusterSocketFactory extends SSLSocketFactory {
-  /** Begins the name of each cluster's authority. A number follows. */
+  /**
+ * The prefix of the name of every cluster's certificate authority. It is followed by a number.
+ */
   public static final String AUTHORITY_PREFIX = "sealift-ca-";
 
   private final SSLSocketFactory sockets;

@@ -10,7 +10,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Accepts or refuses the other side by its own certificate. Ignores names and authorities. */
+/**
+ * A trust manager that checks only the peer's leaf certificate, and ignores host names and issuers.
+ */
 public final class LeafCertificateTrust extends X509ExtendedTrustManager {
   /** Accepts a peer's certificate, or rejects it with an exception. */
   @FunctionalInterface

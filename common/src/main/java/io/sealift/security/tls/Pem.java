@@ -28,8 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes certificates and keys in PEM, as OpenSSL, Kafka and Vert.x use them. Messages
- * name the file, but never quote it.
+ * Reads and writes certificates and keys in PEM, as OpenSSL, Kafka and Vert.x use them. Error messages name the file, but never quote its content.
  */
 public final class Pem {
   private static final Pattern KEY =
@@ -42,7 +41,7 @@ public final class Pem {
   private static final long MAX_BYTES = 256 << 10;
   private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
 
-  // Identifiers in DER. The curves are P-256, P-384 and P-521.
+  // DER-encoded object identifiers of the key algorithms and the curves P-256, P-384 and P-521.
   private static final String RSA_ID = "06092a864886f70d0101010500";
   private static final String EC_ID = "06072a8648ce3d0201";
   private static final List<String> CURVE_IDS =
@@ -84,11 +83,9 @@ public final class Pem {
   }
 
   /**
-   * Reads a file's certificates. The first one is the owner's, or the newest of several
-   * authorities. The file may also contain a key.
-   *
-   * @throws IOException if the file cannot be read, or contains no certificate
-   */
+ * Reads a file's certificates. The first is the leaf certificate of a chain, or the newest authority in a CA file. The file may also contain a key.
+ * @throws IOException if the file cannot be read, or contains no certificate
+ */
   public static List<X509Certificate> certificates(Path file) throws IOException {
     return certificates(file.toString(), new String(read(file), StandardCharsets.US_ASCII));
   }
@@ -108,10 +105,9 @@ public final class Pem {
   }
 
   /**
-   * Reads the result of {@link #toDer}, or blocks of PEM. There may be none.
-   *
-   * @throws IOException if the bytes are not X.509 certificates
-   */
+ * Parses certificates from the output of {@link #toDer} or from PEM blocks. The result may be empty.
+ * @throws IOException if the bytes are not X.509 certificates
+ */
   public static List<X509Certificate> fromDer(String source, byte[] bytes) throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -173,7 +169,7 @@ public final class Pem {
         kind.equals("RSA ")
             ? RSA_ID
             : EC_ID + CURVE_IDS.stream().filter(key::contains).findFirst().orElse("");
-    // A sequence of the version 0, the algorithm, and the key's bytes.
+    // PKCS#8: a DER sequence of version 0, the algorithm and the key bytes.
     return HexFormat.of().parseHex(der("30", "020100" + der("30", algorithm) + der("04", key)));
   }
 

@@ -41,7 +41,9 @@ public final class ReloadingCertificate {
     return file;
   }
 
-  /** Reads the file again. While it cannot be read, the process uses the last certificate. */
+  /**
+ * Reloads the certificate from its file. If the file is unreadable, returns the certificate that was last loaded.
+ */
   public X509Certificate current() {
     try {
       X509Certificate found = Pem.certificates(file).get(0);

@@ -15,7 +15,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * by many threads.
  */
 public final class ReloadingTrustStore extends X509ExtendedTrustManager {
-  /** Reads authorities that may have signed a chain. */
+  /**
+ * Loads the candidate CA certificates for verifying a certificate chain.
+ */
   @FunctionalInterface
   interface Source {
     List<X509Certificate> read(List<X509Certificate> chain) throws IOException;

@@ -35,7 +35,9 @@ public final class ServerCertificateProbe {
     }
   }
 
-  /** Returns a context that accepts every certificate. Its user must send no secret. */
+  /**
+ * Returns a context that accepts every certificate. Callers must not send secrets over such a connection.
+ */
   public static SSLContext trustingAll(Optional<TlsCertificate> own) {
     KeyManager[] keys =
         own.map(shown -> shown.keyManagers().getKeyManagers()).orElse(new KeyManager[0]);

@@ -77,7 +77,9 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
     return hosts;
   }
 
-  /** The name of a certificate's holder, which is its role in Kafka. */
+  /**
+ * Returns the certificate's common name (CN), which identifies the holder's role to Kafka.
+ */
   public static String commonNameOf(X509Certificate certificate) {
     return certificate.getSubjectX500Principal().getName().replaceFirst("^.*CN=([^,]+).*$", "$1");
   }

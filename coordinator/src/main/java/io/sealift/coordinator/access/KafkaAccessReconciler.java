@@ -212,8 +212,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   }
 
   /**
-   * Derives the number in a region's Kafka user name from the current time in seconds. A restore
-   * would reset a counter, and so make old certificates valid again. Without Kafka admin rights the
+   * Returns the generation number for a region's Kafka user name, derived from the current time in seconds. A counter would not be safe: a restore would reset it, making old certificates valid again. Without Kafka admin rights the
    * number is always 1, because an operator must create the user's ACLs in advance.
    */
   @Override

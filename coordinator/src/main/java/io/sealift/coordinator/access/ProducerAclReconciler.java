@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reconciles the producers' ACLs with their access keys. Kafka checks the rules at each request, so
+ * Keeps the Kafka ACLs of the accounts' producers in sync with their access keys. Kafka checks the ACLs on each request, so
  * a certificate needs no revocation list. Used by one thread at a time.
  */
 final class ProducerAclReconciler {
@@ -46,8 +46,7 @@ final class ProducerAclReconciler {
             && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
     if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
       applied = Optional.empty();
-      // Revoke every producer's Kafka user that has no valid access key, including keys that a
-      // restore or a rebuild has dropped.
+      // Revoke the ACLs of all producers without a valid access key. This also covers keys dropped by a restore or a rebuild.
       admin.revoke(wanted::excludes);
       admin.provision(wanted, replicas);
       applied = Optional.of(wanted);

@@ -14,9 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The region removals that this coordinator has seen, as one empty file each. They outlast the
- * journal, so the restore of an older backup does not undo them. Coordinators may share the
- * directory.
+ * Remembers each region removal as an empty marker file. The files are independent of the journal, so restoring an older backup does not bring a removed region back. Coordinators may share the directory.
  */
 public record RemovedRegions(Path directory) {
   private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,10})");
@@ -35,7 +33,7 @@ public record RemovedRegions(Path directory) {
         .toList();
   }
 
-  /** Returns the removed regions, and then the configured ones. */
+  /** Returns the removed regions, followed by the configured regions. */
   public List<Region> withConfigured(Set<RegionId> configured) throws IOException {
     return Stream.concat(read().stream(), configured.stream().sorted().map(Region::configured))
         .toList();

@@ -18,8 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Collects when access keys were used at this coordinator or at a site, and passes that on to the
- * journal. Safe for use by many threads.
+ * Tracks when each access key was last used, at this coordinator or at a site, and saves these times to the journal. Thread-safe.
  */
 public final class AccessKeyUseTracker {
   /**
@@ -62,8 +61,7 @@ public final class AccessKeyUseTracker {
   }
 
   /**
-   * Sends the engine the last-use times of access keys that the journal does not have yet. If that
-   * fails, the next call sends them again.
+   * Sends the unsaved last-use times of access keys to the engine. If that fails, the next call retries.
    */
   public void flush(ClusterStateReplica view, CommandSender sender) {
     view.visit(

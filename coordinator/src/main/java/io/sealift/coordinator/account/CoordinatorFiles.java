@@ -25,7 +25,7 @@ public record CoordinatorFiles(Path directory) {
     return directory.resolve("recovery.json");
   }
 
-  /** Contains the backups of the head office and of all key rings. */
+  /** Returns the directory with the backups of the head office and of all key rings. */
   public Path backups() {
     return directory.resolve("backups");
   }
@@ -58,9 +58,7 @@ public record CoordinatorFiles(Path directory) {
   }
 
   /**
-   * Reads a small text file with a secret that only its owner may read. The file is created
-   * atomically and never replaced. If several processes start at once, one creates the file and all
-   * read it. If the file does not exist, creates it with the text of {@code first}.
+   * Reads a small secret file that only its owner may read. A missing file is first created atomically, with the text from {@code first}. The file is never replaced, so processes that start concurrently all read the same secret.
    */
   static String readOrCreate(Path path, Supplier<String> first) throws IOException {
     if (!Files.exists(path)) {

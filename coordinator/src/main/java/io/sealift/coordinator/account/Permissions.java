@@ -36,14 +36,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides what an access key with a scope or an expiry may do, for all interfaces. An action that
- * is not listed here is refused. So a new action is closed to these keys until it is added. Actions
- * are named as in the audit log.
+ * Restricts what a scoped or expiring access key may do, in all APIs. Actions are allowlisted, so a new action is refused for these keys until it is added here. Action names match those in the audit log.
  */
 public final class Permissions {
   /**
    * The API actions allowed to an access key with the {@code pull} scope. Actions that return lists
-   * must filter by {@code Identity#covers}.
+   * must filter by {@link CallerIdentity#covers}.
    */
   private static final Set<String> PULL =
       Set.of(
@@ -122,7 +120,7 @@ public final class Permissions {
           .map(ApiRoute::toString)
           .collect(Collectors.toUnmodifiableSet());
 
-  /** An administrator may also perform all actions below these paths for another account. */
+  /** The REST paths under which an administrator may perform any action on behalf of another account. */
   private static final Pattern PATHS_FOR_OWNER =
       Pattern.compile("[A-Z]+ /v1/(names|versions|lookup|jobs|operations)(/.*)?");
 
@@ -139,10 +137,9 @@ public final class Permissions {
   }
 
   /**
-   * Adapts the command that an error message suggests to the caller's rights. If the caller may not
-   * run it, adds a hint such as "ask an administrator".
+   * Adapts a remedy (the command suggested in an error message) to the caller's permissions. If the caller may not run that command, adds a hint such as "ask an administrator".
    *
-   * @param owner the account with the objects that the remedy names
+   * @param owner the account that owns the affected resources
    */
   public static Remedy remedyFor(CallerIdentity caller, AccountId owner, Remedy remedy) {
     if (caller.role() == AccountRole.ADMINISTRATOR || caller.equals(CallerIdentity.NOBODY)) {
@@ -181,7 +178,7 @@ public final class Permissions {
             });
   }
 
-  /** Refuses an object outside the scope, with the same answer as for one that does not exist. */
+  /** Checks that the resources in the request's path are within the access key's scope. A resource outside the scope is reported as not found. */
   static void requireObjects(ClusterState state, CallerIdentity caller, Map<String, String> path) {
     Optional<SeedKeyPermissions> seedKey =
         SeedKeyPermissions.of(state, caller.account(), caller.scope());
@@ -209,8 +206,7 @@ public final class Permissions {
   }
 
   /**
-   * Whether the job is an import within the caller's scope. This includes a cancelled import, which
-   * has no image, because its client must still learn how it ended.
+   * Whether the job is an import within the caller's scope. A cancelled import counts even though it has no image, so that its client can still read the result.
    */
   private static boolean isImportOf(ClusterState state, CallerIdentity caller, CopyJob job) {
     return job.kind() == JobKind.IMPORT
@@ -243,8 +239,7 @@ public final class Permissions {
   }
 
   /**
-   * Checks that the caller's scope covers an import's region, name and base. The base counts,
-   * because an import reveals which blocks the base contains.
+   * Checks that the caller's scope covers an import's region, image name and base image. The base image is checked because an import reveals which blocks it contains.
    *
    * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
    */

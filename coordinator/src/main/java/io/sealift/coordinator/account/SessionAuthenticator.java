@@ -71,8 +71,7 @@ public final class SessionAuthenticator {
   /**
    * Creates a one-time sign-in link for the caller's access key.
    *
-   * @throws RefusedException with {@code NOT_PERMITTED} for a token or session, which could
-   *     otherwise prolong itself
+   * @throws RefusedException with {@code NOT_PERMITTED} if the caller used a token or session, which could otherwise be extended indefinitely
    */
   public SignInLink link(CallerIdentity caller, String linkId, Instant now) {
     Credential credential = credentials.read(view, caller.accessKeyId());

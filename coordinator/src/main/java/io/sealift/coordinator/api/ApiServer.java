@@ -275,7 +275,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Also serves the API without TLS on this port of 127.0.0.1. Does nothing if the port is empty.
+   * Starts an additional plain HTTP listener for the API on 127.0.0.1. Does nothing if {@code port} is empty.
    */
   public void startOnLoopback(Optional<Integer> port) throws IOException, InterruptedException {
     hasLoopback = port.isPresent();

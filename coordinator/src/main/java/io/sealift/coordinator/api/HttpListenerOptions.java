@@ -51,7 +51,7 @@ final class HttpListenerOptions {
         .setHttp2ClearTextEnabled(false)
         .setCompressionSupported(false)
         .setDecompressionSupported(false)
-        // Disabled, because these handlers log stack traces if a client pipelines many requests.
+        // Disable WebSocket compression: its handlers log stack traces if a client pipelines many requests.
         .setPerFrameWebSocketCompressionSupported(false)
         .setPerMessageWebSocketCompressionSupported(false)
         .setHandle100ContinueAutomatically(false);

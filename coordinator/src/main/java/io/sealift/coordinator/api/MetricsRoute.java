@@ -39,7 +39,7 @@ final class MetricsRoute {
   }
 
   /**
-   * Coalesces concurrent scrapes, because a scrape fails if another one replaces its gauges.
+   * Coalesces concurrent scrapes, which would otherwise replace each other's gauges and fail.
    * Waiting requests hold no thread, so scrapers cannot exhaust the API's workers.
    */
   private static CompletableFuture<Response> shared(

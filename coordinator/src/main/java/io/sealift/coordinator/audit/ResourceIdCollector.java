@@ -74,7 +74,7 @@ final class ResourceIdCollector {
   }
 
   /**
-   * Adds a version as its number and the ids of its images, because its name must not be logged.
+   * Records a version by its number and image ids, because image names must not be logged.
    */
   void add(int version, List<String> imageIds) {
     put(resources, "version:" + version);

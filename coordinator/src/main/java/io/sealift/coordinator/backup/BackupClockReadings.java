@@ -11,7 +11,7 @@ import java.time.Instant;
  * @param certain a confirmed lower bound of the real time, for deciding deletions
  */
 record BackupClockReadings(Instant now, Instant steady, Instant certain) {
-  /** Each machine gets a new backup this often, also without a change. */
+  /** The interval at which each machine is backed up even if nothing has changed. */
   static final Duration DAILY = Duration.ofDays(1);
 
   /**

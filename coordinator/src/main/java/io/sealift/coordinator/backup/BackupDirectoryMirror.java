@@ -25,7 +25,7 @@ final class BackupDirectoryMirror implements AutoCloseable {
   /**
    * The result of the last attempt to copy a backup to the user's directory.
    *
-   * @param isElsewhere false if the directory is in the file system of the original
+   * @param isElsewhere false if the directory is on the same file system as the original backup
    */
   record Result(Path directory, String backupId, boolean isElsewhere, Optional<String> failure) {}
 

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * derived. A backup counts as stored only once its receiver has verified the file.
  *
  * @param own the head office's backups, the newest first
- * @param isCurrent whether the newest one has all changes that matter
- * @param failure why the last attempt to make one has failed
+ * @param isCurrent whether the newest backup is up to date
+ * @param failure why the last backup attempt failed, if it did
  * @param copy the result of copying the newest backup to the user's backup directory, if there is
  *     one
  * @param excess describes the backup's largest part, if the backup is too large to send to sites
@@ -88,8 +88,7 @@ record BackupRoundResult(
   }
 
   /**
-   * Returns the backup status of the head office, followed by that of each region. Never uses
-   * {@code PENDING}; the caller applies that grace period.
+   * Returns the backup status of the head office, followed by that of each region. No status is {@code PENDING}; the caller substitutes that value during a problem's grace period.
    */
   List<MachineBackupJson> machines(BackupClockReadings time) {
     MachineBackupJson headOffice = headOffice(time);
@@ -145,8 +144,7 @@ record BackupRoundResult(
     if (awaitsDirectory()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
-    // Report a backup that is too large to send as UNSENT even if a remote site has an older
-    // equivalent, because that copy will never be refreshed.
+    // An oversized backup is UNSENT even if a remote site has an older backup of the same state, because the site's copy will never be refreshed.
     if (excess.isPresent() && branches().findAny().isPresent()) {
       return row.in(
           BackupState.UNSENT,
@@ -164,7 +162,7 @@ record BackupRoundResult(
   }
 
   /**
-   * Whether the newest backup waits only for remote sites: it is not too large to send, and no copy
+   * Whether the newest backup only needs to be sent to a remote site: the backup is not too large to send, and no copy
    * to the user's backup directory is pending.
    */
   boolean isReadyForBranches() {

@@ -14,7 +14,7 @@ public interface BackupSource {
   Map<String, BackupContents> parts() throws IOException;
 
   /**
-   * Returns the content of a backup: these parts, and the journal as it is when it is written.
+   * Returns the content of a backup: the given parts plus the journal. The journal is read only when the content is written.
    *
    * @throws IOException if the journal is missing or has lost records
    */

@@ -43,9 +43,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Keeps the backups of all machines current, without a user. Each round compares the files with the
- * state of the cluster, so it also repairs what a restart, a restore or a lost message has left.
- * Thread-safe; has a thread.
+ * Automatically keeps the backups of all machines up to date. A background thread periodically reconciles the backup files with the cluster state, so it also catches up after a restart, a restore or a lost message. Thread-safe.
  */
 public final class ClusterBackups implements AutoCloseable {
 
@@ -57,7 +55,7 @@ public final class ClusterBackups implements AutoCloseable {
   /** The grace period before an outdated or unsent backup is reported as a problem. */
   private static final Duration PATIENCE = Duration.ofMinutes(30);
 
-  /** How long a backup that a user has requested waits for the sites' key ring backups. */
+  /** How long a manually requested backup waits for the sites' key ring backups. */
   private static final Duration RING_TIMEOUT = Duration.ofSeconds(15);
 
   private static final int REMEMBERED_BOOTS = 100;
@@ -127,7 +125,7 @@ public final class ClusterBackups implements AutoCloseable {
         });
   }
 
-  /** Takes every message of an agent, and ignores all but those about backups. */
+  /** Handles an agent's backup messages, and ignores all other messages. */
   public void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.BackupsChecked
         || message instanceof AgentMessage.KeyRingSaved) {
@@ -147,7 +145,7 @@ public final class ClusterBackups implements AutoCloseable {
     requested.incrementAndGet();
   }
 
-  /** Creates and sends all backups that are due. Use from one thread, instead of {@link #start}. */
+  /** Creates and sends all backups that are due. Call this directly only if {@link #start} is not used, and always from the same thread. */
   public void runRound(SiteChannel sites) throws InterruptedException {
     BackupClockReadings time = time();
     roundBegunAt = time.steady();
@@ -335,7 +333,7 @@ public final class ClusterBackups implements AutoCloseable {
     return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
   }
 
-  /** Whether only the transfer to a remote site remains to make the head office's backup safe. */
+  /** Whether the head office's newest backup is ready, and only needs to be sent to a remote site. */
   public boolean isReadyForBranches() {
     return facts.isReadyForBranches();
   }

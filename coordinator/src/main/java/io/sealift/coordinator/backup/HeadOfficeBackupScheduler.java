@@ -32,7 +32,7 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a backup of the head office when one is due. Confined to the thread of the backups. */
+/** Makes a backup of the head office when one is due. Confined to the backup thread. */
 final class HeadOfficeBackupScheduler {
   private static final Logger LOGGER = LoggerFactory.getLogger(HeadOfficeBackupScheduler.class);
 
@@ -83,7 +83,7 @@ final class HeadOfficeBackupScheduler {
         .toList();
   }
 
-  /** Whether the newest backup had all changes at the last update. */
+  /** Whether the newest backup was up to date when {@link #update} last ran. */
   boolean isCurrent() {
     return isCurrent;
   }
@@ -128,7 +128,7 @@ final class HeadOfficeBackupScheduler {
               recovery.keys().current(),
               lastRequest(isForced));
       List<StoredBackup> stored = list(recovery.keys().current());
-      // If this coordinator has already saved this state, also accept the second newest backup.
+      // If this coordinator has already saved this state, the second newest backup may also count as current.
       // Otherwise two coordinators with different settings would take turns writing backups
       // endlessly.
       Optional<StoredBackup> last =
@@ -155,9 +155,8 @@ final class HeadOfficeBackupScheduler {
   }
 
   /**
-   * Returns the random id of the last backup request by a user, after replacing the id if {@code
-   * isNew}. The id is hashed into each backup's header, so that no older backup counts as
-   * equivalent to the requested one.
+   * Returns the random id of the most recent manual backup request. The id is hashed into each backup's header, so that an older backup cannot satisfy a new request.
+ * @param isNew whether to generate and save a new id first
    */
   private byte[] lastRequest(boolean isNew) throws IOException {
     if (isNew) {

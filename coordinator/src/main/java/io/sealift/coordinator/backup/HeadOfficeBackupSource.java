@@ -44,7 +44,7 @@ public record HeadOfficeBackupSource(
   public Map<String, BackupContents> parts() throws IOException {
     Map<String, byte[]> own = new HashMap<>();
     own.put(SECRETS, Files.readAllBytes(files.secrets()));
-    // Omit checkedAt, so that a check of the recovery key triggers no backup. A restore sets it.
+    // Omit checkedAt, so that testing the recovery key does not trigger a new backup. A restore sets the field again.
     PublicRecoveryKeyFile.read(files)
         .ifPresent(
             recovery ->

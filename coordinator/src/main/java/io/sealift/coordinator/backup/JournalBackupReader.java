@@ -88,7 +88,7 @@ final class JournalBackupReader {
     return bytes;
   }
 
-  // Incomplete and altered files need the same action, so they get the same message.
+  // Truncated and altered files get the same error message, because the remedy is the same.
   private static void require(boolean sound) throws EOFException {
     if (!sound) {
       throw new EOFException("not as it was written");

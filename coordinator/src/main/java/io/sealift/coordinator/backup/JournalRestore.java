@@ -25,8 +25,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup to an empty journal, with the {@link PostRestoreRecords}, in one transaction.
- * Otherwise, after a failure, half of a journal would look like a complete one. The restore uses
+ * Writes a backup and the {@link PostRestoreRecords} to an empty journal. It uses a single transaction, so that a failure cannot leave a partial journal that looks complete. The restore uses
  * the engine's transactional id, so no coordinator can decide meanwhile. Confined to one thread.
  */
 public final class JournalRestore {
@@ -38,7 +37,7 @@ public final class JournalRestore {
   private final PostRestoreRecords mark = new PostRestoreRecords();
   private final JournalSummary summary;
 
-  /** Opens the bytes that {@link JournalTopicClient#backUp} wrote. It is called several times. */
+  /** Opens a stream over a backup written by {@link JournalTopicClient#backUp}. A restore opens the stream several times. */
   @FunctionalInterface
   public interface Source {
     InputStream open() throws IOException;
@@ -69,7 +68,7 @@ public final class JournalRestore {
   }
 
   /**
-   * Writes the whole state of the backup, or nothing.
+   * Restores the backup's state to the journal atomically.
    *
    * @param seen the newest generation that the coordinator of this machine has seen
    * @param administratorKey the only access key that works after the restore
@@ -85,7 +84,7 @@ public final class JournalRestore {
         journal.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
     properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TIMEOUT_MILLIS);
     try (KafkaProducer<String, byte @Nullable []> producer = new KafkaProducer<>(properties)) {
-      // This also ends the transaction of an interrupted restore.
+      // Initialising also aborts any transaction left open by an interrupted restore.
       producer.initTransactions();
       if (!journal.summary().generation().equals(Generation.NONE)) {
         throw new IOException(

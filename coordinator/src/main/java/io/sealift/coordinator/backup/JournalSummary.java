@@ -40,8 +40,7 @@ public final class JournalSummary {
   JournalSummary() {}
 
   /**
-   * Adds the next journal record to the summary, and passes it to {@code valid} unless coordinators
-   * would ignore it because of its generation.
+   * Adds the next journal record to the summary, and passes it to the {@code valid} callback. Skips records of an outdated engine generation, as coordinators do.
    */
   void read(
       String key,
@@ -83,7 +82,7 @@ public final class JournalSummary {
     } catch (MessageFormatException e) {
       unreadable.put(key, String.valueOf(e.getMessage()));
     }
-    // Unknown fields and types are tolerated, because a coordinator also reads past them.
+    // Unknown fields and types are tolerated, because coordinators skip them too.
     try {
       return JournalCodec.decodeToShow(value);
     } catch (MessageFormatException e) {
@@ -92,7 +91,7 @@ public final class JournalSummary {
     }
   }
 
-  /** Names a record that keeps coordinators of this version from using the journal. */
+  /** Describes a journal record that this Sealift version cannot read, or returns empty if there is none. */
   Optional<String> unreadable() {
     return unreadable.entrySet().stream()
         .findFirst()

@@ -209,8 +209,7 @@ public record JournalTopicClient(KafkaSettings settings) {
     consumer.assign(List.of(JOURNAL));
     consumer.seek(JOURNAL, 0);
     // Compaction may remove a record one minute after a newer record with the same key was written.
-    // If reading takes that long, the newer record may come after the end. So the loop reads on to
-    // the new end until one pass is fast enough.
+    // If reading takes that long, the newer record may lie beyond the end offset. So keep reading to the new end offset until one pass is fast enough.
     long askedAt = System.nanoTime();
     copyUntil(end(consumer), consumer, sink);
     while (System.nanoTime() - askedAt > FRESH_NANOS) {
@@ -219,7 +218,7 @@ public record JournalTopicClient(KafkaSettings settings) {
     }
   }
 
-  /** Returns the end of the committed records, which is never inside a transaction. */
+  /** Returns the journal's committed end offset, which never falls inside a transaction. */
   private static long end(KafkaConsumer<String, byte[]> consumer) {
     return consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
   }

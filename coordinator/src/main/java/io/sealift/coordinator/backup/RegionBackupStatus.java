@@ -51,7 +51,7 @@ record RegionBackupStatus(
         .findFirst();
   }
 
-  /** Whether the last backup has all changes that the site has reported. */
+  /** Whether the region's last key ring backup includes all changes that the site has reported. */
   boolean isSaved(RecoveryKeys keys) {
     Optional<String> state = report.flatMap(BackupsChecked::keyRing);
     return last()
@@ -62,14 +62,13 @@ record RegionBackupStatus(
   }
 
   /**
-   * Whether the site has pinned this recovery key, and so encrypts its own backups to it and
-   * accepts the head office's backups that use it.
+   * Whether the site has pinned this recovery key. A site encrypts its backups to the pinned key, and accepts head office backups encrypted to that key.
    */
   boolean pins(PublicRecoveryKey key) {
     return report.flatMap(BackupsChecked::recoveryKey).equals(Optional.of(key.fingerprint()));
   }
 
-  /** Whether the site has pinned a recovery key that is neither the cluster's nor a predecessor. */
+  /** Whether the site has pinned an unknown recovery key: neither the cluster's current key nor an earlier one. */
   boolean refuses(RecoveryKeys keys) {
     return report
         .flatMap(BackupsChecked::recoveryKey)
@@ -78,8 +77,7 @@ record RegionBackupStatus(
   }
 
   /**
-   * Returns the head office backup that the site reports to have, if it covers the same cluster
-   * state as {@code backup}.
+   * Returns the head office backup stored at the site, according to its last report, if that backup covers the same cluster state as {@code backup}.
    */
   Optional<AgentMessage.HeldBackup> holding(StoredBackup backup) {
     return report

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Exchanges backups with one site: requests the backups of the site's key ring, and sends the site
- * the head office's backups. Confined to the thread of the backups, except {@link #onAgentMessage}.
+ * the head office's backups. Confined to the backup thread, except {@link #onAgentMessage}.
  */
 final class SiteBackupSynchronizer {
   /**
@@ -35,7 +35,7 @@ final class SiteBackupSynchronizer {
    */
   private static final int PIECE_BYTES = 128 << 10;
 
-  /** The average traffic allowed for resending backups without a relevant change: 10 MB a month. */
+  /** The average bandwidth allowed for resending backups when nothing relevant has changed: 10 MB a month. */
   private static final int IDLE_BYTES_PER_SECOND = 4;
 
   /**

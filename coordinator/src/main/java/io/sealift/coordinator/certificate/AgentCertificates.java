@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The certificates that agents have presented. Only two are kept for each region, so that a hostile
- * region can neither fill the memory nor keep the authority busy. Thread-safe.
+ * The certificates that agents have presented. Only two are kept for each region, so that a hostile region can neither exhaust memory nor flood the certificate authority with renewals. Thread-safe.
  */
 final class AgentCertificates {
   private static final Duration SILENCE = AgentMessage.RESTING_REPEAT.multipliedBy(2);
@@ -42,7 +41,7 @@ final class AgentCertificates {
   }
 
   /**
-   * Returns each region's agent certificate that expires first, including those of offline regions.
+   * Returns the earliest-expiring agent certificate of each region, including offline regions.
    */
   synchronized List<PresentedCertificate> earliest() {
     return List.copyOf(earliest.values());

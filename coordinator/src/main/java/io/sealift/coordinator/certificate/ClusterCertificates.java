@@ -42,9 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Knows when the certificates of brokers, agents and this coordinator expire. Renews them if this
- * coordinator has the authority's key. Every coordinator does this: a second renewal does no harm.
- * Thread-safe; has a thread.
+ * Tracks the expiry of the certificates of brokers, agents and this coordinator, and renews them if this coordinator has the authority's key. Duplicate renewals by several coordinators are harmless. Thread-safe; runs a background thread.
  */
 public final class ClusterCertificates implements AutoCloseable {
   private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
@@ -257,8 +255,7 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Returns the certificates in use, the earliest expiry first. For a region, it has only the
-   * earliest one.
+   * Returns the certificates in use, the earliest expiry first. For each region, only the first certificate to expire is included.
    */
   public List<CertificateJson> list() {
     return watched().stream().map(WatchedCertificate::json).toList();

@@ -70,7 +70,7 @@ public sealed interface CatalogCommand extends Command {
   /** Changes the attributes of an image. Outcome: the image's id. */
   record ModifyImage(ImageChange change) implements CatalogCommand {}
 
-  /** Shares an image with accounts, and stops sharing it with others. Outcome: the image's id. */
+  /** Shares an image with the accounts in {@code add}, and stops sharing it with those in {@code remove}. Outcome: the image's id. */
   record ShareImage(String region, String imageId, List<String> add, List<String> remove)
       implements CatalogCommand {
     public ShareImage {

@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A change that a user requests. The engine validates the fields that the user has entered, and
- * names the wrong one when it refuses.
+ * A change that a user requests. The engine validates the user's input, and a refusal names the invalid field.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface Command
@@ -58,7 +57,7 @@ public sealed interface Command
   /**
    * Copies an image or a snapshot. Outcome: the job's id.
    *
-   * @param options additional rules of the API that received the request
+   * @param options behaviour specific to the API that received the request, such as the ECS API
    */
   record SubmitCopy(CopyRequest request, Set<CopyOption> options) implements Command {
     public SubmitCopy {
@@ -74,8 +73,7 @@ public sealed interface Command
    * Creates an image from uploaded disks, unless it exists. Outcome: an {@code ImportAnswer}, and
    * the job's id if there is one.
    *
-   * @param noRoom set while the cluster is low on space: the refusal that the engine returns if it
-   *     finds that the import would add data
+   * @param noRoom the refusal to return if the import would add data; present only while the cluster is low on space
    */
   record SubmitImport(ImportRequest request, Optional<String> accessKeyId, Optional<Refusal> noRoom)
       implements Command {
@@ -135,8 +133,8 @@ public sealed interface Command
   record VerifyImage(ImageId imageId) implements Command {}
 
   /**
-   * Rebuilds the catalogue from a region's store and key ring. Only for administrators. Outcome:
-   * the operation's id.
+   * Rebuilds the catalogue from a region's store and key ring. Only for administrators. Outcome: the operation's id.
+ * @param adopt the ids of unsigned catalogue entries in the store to accept anyway, or {@code all}
    */
   record RebuildRegion(String region, Effect effect, List<String> adopt) implements Command {
     public RebuildRegion {
@@ -155,22 +153,21 @@ public sealed interface Command
    * Outcome: the time of the restore.
    *
    * @param except the names of the suspended rights that stay withdrawn
-   * @param onlyRegions true for a first step that only admits the regions
+   * @param onlyRegions true to readmit only the suspended regions, and keep access keys and shares suspended
    */
   record ConfirmRestore(List<String> except, Optional<Boolean> onlyRegions) implements Command {
     public ConfirmRestore {
       except = List.copyOf(except);
     }
 
-    /** Confirms the whole restore, not only its regions. */
+    /** Creates a command that confirms the whole restore: regions, access keys and shares. */
     public ConfirmRestore(List<String> except) {
       this(except, Optional.empty());
     }
   }
 
   /**
-   * Accepts that a region's missing key ring, or the keys that its outdated ring lacks, are
-   * permanently lost. Only for administrators. Outcome: the operation's id.
+   * Confirms the permanent loss of a region's key ring or, if the ring is only outdated, of its missing keys. Only for administrators. Outcome: the operation's id.
    */
   record AcceptKeyRing(String region, Effect effect) implements Command {}
 

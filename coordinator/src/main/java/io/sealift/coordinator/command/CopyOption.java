@@ -2,11 +2,11 @@ package io.sealift.coordinator.command;
 
 import java.util.Set;
 
-/** A rule for copies that only some APIs apply, such as the ECS API. */
+/** Optional copy behaviour that only some APIs request, such as the ECS API. */
 public enum CopyOption {
   /** Refuses images above {@code CatalogPolicy.maxImageBytes}. */
   LIMITED_SIZE,
-  /** Refuses a name that another image of the account has in the target region. */
+  /** Refuses the copy if the account already has an image of that name in the target region. */
   UNIQUE_NAMES,
   /** A copy has no name or description unless the request gives them. */
   NO_INHERITED_TEXTS,

@@ -11,22 +11,22 @@ import java.util.Optional;
  */
 public sealed interface ImageVersionCommand extends Command {
 
-  /** Sets or changes the rule of a name. Absent fields keep their values. */
+  /** Sets or changes the replication rule of an image name. Omitted fields keep their values. */
   record Replicate(RuleChange change) implements ImageVersionCommand {}
 
-  /** Removes the rule of a name, if it has one. Its images stay. */
+  /** Removes the replication rule of an image name, if it has one. Existing images are kept. */
   record StopReplication(String name) implements ImageVersionCommand {}
 
   /**
-   * Changes the status of a version. A repeated command changes nothing more. Outcome: the version,
+   * Changes the status of a version. Idempotent. Outcome: the version,
    * as {@code web:7}.
    *
-   * @param force whether the latest version may be withdrawn without an earlier complete one
+   * @param force whether the latest version may be withdrawn even if there is no complete earlier version to fall back to
    */
   record ChangeVersion(String image, VersionAction action, boolean force)
       implements ImageVersionCommand {}
 
-  /** Adds a publisher's signature to a version. A repeated command changes nothing more. */
+  /** Adds a publisher's signature to a version. Idempotent. */
   record SignVersion(String image, String signature) implements ImageVersionCommand {}
 
   /**

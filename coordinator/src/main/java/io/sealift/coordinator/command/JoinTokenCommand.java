@@ -2,9 +2,9 @@ package io.sealift.coordinator.command;
 
 import java.util.Optional;
 
-/** The commands about join tokens. They name a token by its SHA-256. Outcome: the region. */
+/** The commands that create and redeem join tokens. A token is identified by its SHA-256 hash. Outcome: the token's region. */
 public sealed interface JoinTokenCommand extends Command {
-  /** Records a new token. Only for administrators. */
+  /** Records a new join token. Only for administrators. */
   record CreateJoinToken(
       String region,
       String tokenId,

@@ -244,7 +244,7 @@ record AgentReportDecider(DecisionContext context) implements Decider {
     task(report).ifPresent(task -> changes().remove(task.key()));
   }
 
-  /** Marks snapshots for deletion that have no manifest and are unknown to the journal. */
+  /** Schedules the deletion of orphaned snapshots in an agent's inventory: those that have no manifest and are unknown to the journal. */
   private void inventory(ReportMessage.StoreInventory inventory) {
     if (!RebuildScheduler.mayDeleteUnknown(state(), inventory.region())) {
       return;
@@ -294,8 +294,7 @@ record AgentReportDecider(DecisionContext context) implements Decider {
 
   /**
    * Handles a failed attempt: the task is tried again after a pause, or its target fails. During an
-   * outage, copies keep waiting, however often the attempt fails. Imports and operations wait only
-   * for a store or a key service, because their user is waiting.
+   * outage, copies keep waiting, however often the attempt fails. Imports and operations have a user waiting, so they tolerate only outages of a store or a key service.
    */
   void attemptFailed(CopyTask task, FailureCode code, String reason) {
     if (code == FailureCode.NEEDS_UPGRADE && waits().holdsForUpgrade(task, reason)) {

@@ -59,8 +59,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides a command of an API. The outcome is always journaled. A refused command changes nothing
- * else.
+ * Executes or refuses a command sent by an API, and always writes the outcome to the journal. A refused command changes nothing else.
  */
 record CommandDecider(DecisionContext context) implements Decider {
   void decide(CommandMessage message) {

@@ -114,7 +114,7 @@ public final class EngineDecider {
   public void positionShown(
       Changes changes, RegionId region, SignedJournalPosition seen, Instant now) {
     if (new JournalLossDetector(context(changes, now)).checkPosition(region, seen)) {
-      // The detected loss has removed all tasks and paused all rules, so the caches are stale.
+      // Reset the caches: a detected journal loss removes all tasks and pauses all replication rules.
       batchUndone();
     }
   }
@@ -130,8 +130,7 @@ public final class EngineDecider {
   }
 
   /**
-   * Decides a copy request from Kafka. The caller has verified the account's signature. An event
-   * carries the answer.
+   * Accepts or refuses a copy request from Kafka, and emits the answer as an event. The caller must have verified the request's signature.
    */
   public RequestVerdict request(
       Changes changes,

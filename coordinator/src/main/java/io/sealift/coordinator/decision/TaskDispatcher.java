@@ -145,8 +145,7 @@ final class TaskDispatcher implements Decider {
    */
   private void fillWindow(RegionId region) {
     if (room == 0) {
-      // This iteration may publish no more tasks. Queue the region, so that the next iteration
-      // serves it before the regions that have just got tasks.
+      // This loop iteration has reached its task limit. Queue the region, so that the next iteration handles it before the regions that were just served.
       visits.add(region);
     }
     int slots = roster().slots(region, engineTime());
@@ -190,8 +189,7 @@ final class TaskDispatcher implements Decider {
   }
 
   /**
-   * Hands out queued verifications. One attempt reads a whole image, so they use at most half of a
-   * region's slots. The other slots stay free for copies and changes of keys.
+   * Dispatches queued verifications. Each one reads a whole image, so verifications may use at most half of a region's slots. The rest stay free for copies and key changes.
    */
   private void startVerifications(RegionId region) {
     int most = Math.max(1, roster().slots(region, engineTime()) / 2);

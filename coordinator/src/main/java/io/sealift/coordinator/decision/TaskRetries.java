@@ -44,8 +44,7 @@ record TaskRetries(DecisionContext context) implements Decider {
   /**
    * Postpones a task that needs a newer release of Sealift, without counting a failure.
    *
-   * @return false if the task may not wait indefinitely: a key change that must not take effect
-   *     late, or a copy, which a hostile source could otherwise block forever
+   * @return false if the task must not wait indefinitely. This applies to key changes that must not take effect late, and to copies, which a hostile source could otherwise block forever
    */
   boolean holdsForUpgrade(CopyTask task, String reason) {
     Instant since = task.outage().map(CopyTask.Outage::since).orElse(engineTime());
@@ -115,8 +114,7 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether the task belongs to a replication rule's copy that waits for an absent hub. Such a copy
-   * does not time out, because no other version can reach the region meanwhile.
+   * Whether the task is part of a copy started by a replication rule, and is blocked by an absent hub. Such a copy does not time out, because no other version could reach the region either.
    */
   private boolean isRuleBehindAbsentHub(CopyTask task) {
     return RegionAbsence.onRouteTo(state(), task.region()).findAny().isPresent()

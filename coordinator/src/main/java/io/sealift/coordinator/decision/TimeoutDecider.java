@@ -56,7 +56,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
    * region's agents. After a gap in contact, such as a Kafka outage or a failover, the task is
    * published again without counting a failure.
    *
-   * @param listening since when the region's agents have been heard without a break
+   * @param listening the start of uninterrupted contact with the region's agents
    */
   private List<Decision> published(RegionId region, Instant listening) {
     List<Decision> checks = new ArrayList<>();
@@ -67,7 +67,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     Instant start = engineTime().minus(EnginePolicy.START_DEADLINE);
     if (listening.isBefore(start)) {
       // Agents take tasks in the order of publication. So a task is lost if slots have been free
-      // for some time, or if agents have started much later ones.
+      // for some time, or if agents have started much newer tasks.
       boolean free = roster().isFreeSince(region, start, engineTime());
       Instant lost =
           free ? start : liveness().newestStarted(region).minus(EnginePolicy.START_DEADLINE);
@@ -115,8 +115,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether a segment task must return to the queue: the bandwidth calendar has turned its region
-   * off, or the region's rate has fallen so far that the task's ticket has expired.
+   * Whether a segment task must be requeued because of its region's rate limit: either the bandwidth calendar forbids transfers now, or the limit has dropped so low that the task's ticket expired.
    */
   private boolean exceedsRate(CopyTask task) {
     RegionRateLimit rate = RegionRateLimit.of(state(), task.region());
@@ -174,8 +173,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
         job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
-    // Archive only if the request is old too: the job's end time may come from a clock that was
-    // behind.
+    // Also check the age of the job's request, because a slow clock may have dated the job's end too early.
     if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
       changes().archive(ArchivedWork.of(state(), job));
       request.ifPresent(accepted -> changes().remove(accepted.key()));
@@ -186,7 +184,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     expired().forEach(changes()::remove);
   }
 
-  /** Whether more records may have expired than one call of {@link #expiries} can clean up. */
+  /** Whether there may be a backlog: more expired records than one call of {@link #expiries} can clean up. */
   boolean isBehind(Predicate<String> isSkipped) {
     return expired().size() == EnginePolicy.EXPIRED_AT_ONCE
         || new RosStackDecider(context).expiries(isSkipped).size() == EnginePolicy.STACKS_AT_ONCE;

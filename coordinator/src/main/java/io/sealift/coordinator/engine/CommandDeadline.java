@@ -11,8 +11,7 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets a deadline for the decision about a command. A broker or an engine that was paused or busy
- * may get to the command after its sender has reported a failure. The deadline uses the broker's
+ * Computes the deadline by which the engine must decide a command. Without one, a delayed command could take effect after its sender has already reported a timeout. The deadline uses the broker's
  * clock, which also sets the record's timestamp, so no other clocks need to agree. Thread-safe.
  */
 final class CommandDeadline {
@@ -35,13 +34,13 @@ final class CommandDeadline {
     told = new BrokerTime(at.timestamp(), System.nanoTime());
   }
 
-  /** Whether the broker's time is recent enough for {@link #put}. */
+  /** Whether the estimate of the broker's clock is recent enough for {@link #put}. */
   boolean isKnown() {
     @Nullable BrokerTime last = told;
     return last != null && last.age().compareTo(FRESH) < 0;
   }
 
-  /** Adds a deadline to a command's headers, this long from now. */
+  /** Adds a header that sets the command's deadline to {@code time} from now. */
   void put(Headers headers, Duration time) {
     @Nullable BrokerTime last = told;
     if (last == null) {

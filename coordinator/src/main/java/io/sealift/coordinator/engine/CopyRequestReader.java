@@ -32,7 +32,7 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads users' copy requests and cancels from Kafka. Anyone with a producer's certificate can write
+ * Reads users' copy and cancellation requests from Kafka. Anyone with a producer's certificate can write
  * to the topic, so only requests with the signature of an account are decided. Every request is
  * answered with an event and recorded in the audit log. Confined to the engine's thread.
  */

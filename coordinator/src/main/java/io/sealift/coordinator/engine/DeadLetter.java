@@ -14,7 +14,7 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the copy of an undecided record for {@link Topics#DEAD_LETTERS}. The record may come from
+ * Builds the record for {@link Topics#DEAD_LETTERS} from an input record that the engine could not process. The record may come from
  * anyone, so value, key and headers are shortened. A dead letter has at most {@link #MAX_BYTES},
  * which every broker accepts.
  */

@@ -42,7 +42,7 @@ final class EngineOwnerSession implements AutoCloseable {
   // After a takeover, the directives of at most this many jobs are resent in each batch, so that
   // resending does not delay the first decisions.
   private static final int MOST_DIRECTED = 500;
-  // A decision that failed would fail again in each step, so it is skipped for this time.
+  // How long a failed decision is skipped, so that it does not fail again in every step.
   private static final Duration REST = Duration.ofMinutes(1);
 
   private final JobJournal journal;
@@ -171,10 +171,10 @@ final class EngineOwnerSession implements AutoCloseable {
   }
 
   /**
-   * Decides new records, and everything that is due by the passing of time.
+   * Processes new input records, and runs the time-based decisions that are due.
    *
    * @param hears whether Kafka answers
-   * @return whether the journal has stored decisions about records
+   * @return whether decisions about input records were appended to the journal
    */
   boolean step(ConsumerRecords<String, byte[]> records, boolean hears)
       throws JournalAccessLostException {
@@ -286,7 +286,7 @@ final class EngineOwnerSession implements AutoCloseable {
    * Makes one decision, or rolls it back and records the failure if it throws. The other decisions
    * of the batch continue.
    */
-  // Catches any exception, because the next owner of the engine would run into the same defect.
+  // Catches every exception: a failover would not help, as the next owner would hit the same bug.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void decide(Decision decision, Changes changes) {
     Changes.Savepoint before = changes.savepoint();

@@ -35,7 +35,7 @@ record InputOffsets(KafkaSettings settings) {
 
   /**
    * Sets the consumer to the committed offsets of all its partitions. Call this only after all
-   * earlier owners are fenced. Records that the consumer returned before may have been decided.
+   * earlier owners are fenced. Records polled before this call may already have been processed by an earlier owner.
    *
    * @return the positions to commit with the next decision; empty if the group already has them
    */

@@ -71,7 +71,7 @@ final class InputRecordProcessor {
   private final List<ProducerRecord<String, byte[]>> deadLetters = new ArrayList<>();
   private final InstantSource brokerTime;
 
-  // The commands of the batch with their deadlines, and those that have missed them.
+  // The deadline of each command in the batch, and the commands whose deadline has passed.
   private final Map<String, Instant> deadlines = new HashMap<>();
   private final Set<String> late = new HashSet<>();
   private final Traces traces = new Traces();
@@ -167,8 +167,7 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Makes the next try of a refused batch ignore the commands that have missed their deadlines, and
-   * returns whether there are any. The check uses the current estimate of the brokers' time,
+   * Marks the commands whose deadline has passed, so that they are skipped when the refused batch is retried. Returns whether there are any such commands. The check uses the current estimate of the brokers' time,
    * because their clock may have been corrected between two appends.
    */
   boolean dropLate() {
@@ -270,7 +269,7 @@ final class InputRecordProcessor {
 
   /**
    * Whether the report advances work that users have requested. Such a report is not rate-limited,
-   * because that work bounds its effects.
+   * because the requested work already limits how much such reports can change.
    */
   private static boolean advancesWork(ReportMessage message, ClusterState state) {
     if (message instanceof ReportMessage.KeyChanged changed) {

@@ -248,7 +248,7 @@ public final class JobEngine implements AutoCloseable {
   }
 
   /**
-   * One membership in the consumer group, from joining until it closes or loses it. Confined to the
+   * One membership in the consumer group, from joining until the consumer leaves or is evicted. Confined to the
    * engine's thread.
    */
   private final class ConsumerSession implements ConsumerRebalanceListener {
@@ -284,8 +284,8 @@ public final class JobEngine implements AutoCloseable {
               behind = false;
             }
             boolean decided = held.step(records, !health.isUnreachable());
-            // Clear the health problem only after the engine has worked. Claiming the engine is
-            // no proof of health, because it also succeeds in a crash loop.
+            // Clear the health problem only once the engine has made a decision or run for a while.
+            // A successful claim is not enough, because claims also succeed in a crash loop.
             if (decided || System.nanoTime() - claimedAtNanos > CALM_NANOS) {
               health.resolved(PART);
             }
@@ -293,7 +293,7 @@ public final class JobEngine implements AutoCloseable {
         }
       } finally {
         stepDown();
-        // Leaves the group, so that the others need not wait for the session timeout.
+        // Leaves the group, so that the standbys need not wait for the session timeout.
         consumer.close(
             CloseOptions.groupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP)
                 .withTimeout(FAREWELL));
@@ -365,8 +365,7 @@ public final class JobEngine implements AutoCloseable {
       }
     }
 
-    // Kafka's client calls these methods on the engine's thread, during poll. It names only the
-    // partitions that change.
+    // Kafka's client calls these methods on the engine's thread, during poll. It passes only the added or removed partitions.
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
       assigned = consumer.assignment().contains(InputTopics.OWNERSHIP);

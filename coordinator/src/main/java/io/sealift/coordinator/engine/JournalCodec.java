@@ -74,7 +74,7 @@ public final class JournalCodec {
     return DataFormat.CURRENT + ":" + generation.number();
   }
 
-  /** Parses the output of {@link #text}. Empty if the text is no generation. */
+  /** Parses the output of {@link #text}. Returns empty if the text is not a valid generation. */
   static Optional<Generation> parse(String subject, String text)
       throws DataFormat.OtherFormatException {
     Matcher parts = GENERATION.matcher(text);

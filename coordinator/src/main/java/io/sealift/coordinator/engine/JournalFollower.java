@@ -33,8 +33,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the journal once, for the {@link ClusterStateReplica} that this coordinator shows and for
- * the state on which its engine decides. Both contain the same entities. So this coordinator can
+ * Follows the journal, and applies each record to two copies of the cluster state: the {@link ClusterStateReplica} that serves queries, and the state that the engine decides on. So this coordinator can
  * take over the engine at any time, without reading the journal again.
  *
  * <p>The reader's thread updates both. The engine's thread holds the {@link #lock} while it changes
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class JournalFollower implements RecordHandler {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  // Size limit of the cache that saves decoding the records which this coordinator wrote itself.
+  // The maximum number of locally written records that are cached to avoid decoding them.
   private static final int MOST_KEPT = 100_000;
 
   private final ClusterStateReplica view;
@@ -61,7 +60,7 @@ public final class JournalFollower implements RecordHandler {
   private final AtomicLong regionChanges = new AtomicLong();
   private final AtomicLong catalogChanges = new AtomicLong();
 
-  /** Records that this coordinator's engine has written, by offset, until they are read back. */
+  /** A cache of the records written by the local engine, by offset. Each is kept until it is read back from Kafka. */
   private final Map<Long, Change> appended = new ConcurrentHashMap<>();
 
   // The reader's thread owns these fields. The engine reads them only while the reader has no
@@ -70,7 +69,7 @@ public final class JournalFollower implements RecordHandler {
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
 
-  /** The records of a newer release that cannot be decoded even in part: key and reason. */
+  /** The error messages, by entity key, for records from a newer Sealift release that cannot be decoded at all. */
   private final Map<String, String> hidden = new HashMap<>();
 
   /** The records of a partly read transaction, held back from the {@link ClusterStateReplica}. */
@@ -79,10 +78,10 @@ public final class JournalFollower implements RecordHandler {
   /** The offset after the last record that was read. */
   private long next;
 
-  /** While the journal is read again: the keys of which no record has arrived yet. */
+  /** The entity keys not yet seen in the current replay of the journal, or null if no replay is running. */
   private volatile @Nullable Set<String> unconfirmed;
 
-  /** A decoded journal record. The state and the view share its key and entity objects. */
+  /** A decoded journal record. The engine's state and the {@link ClusterStateReplica} share its key and entity objects. */
   private record Change(String key, Optional<Entity> entity) {
     @Nullable Entity value() {
       return entity.orElse(null);
@@ -92,7 +91,7 @@ public final class JournalFollower implements RecordHandler {
   /**
    * Creates a follower that has read nothing.
    *
-   * @param seen called with each entity after the view contains it; must return quickly
+   * @param seen called with each entity once it is visible in the replica; must return quickly
    */
   public JournalFollower(ClusterStateReplica view, Consumer<Entity> seen) {
     this.view = view;
@@ -110,8 +109,7 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Computes a result from the state. At the engine's owner, the state has only whole transactions.
-   * The engine waits meanwhile.
+   * Applies a function to the cluster state, and blocks the engine while the function runs. If this coordinator owns the engine, the function never sees a partial transaction.
    */
   public <T> T read(Function<ClusterState, T> question) {
     lock.lock();
@@ -122,7 +120,7 @@ public final class JournalFollower implements RecordHandler {
     }
   }
 
-  /** The regions of the journal so far, and the configured ones that the next owner will add. */
+  /** Returns the regions read from the journal so far, plus the configured regions in {@code known}, which the engine's next owner will add to the journal. */
   public Set<RegionId> regionsWith(List<Region> known) {
     Set<RegionId> regions = new TreeSet<>();
     view.visit(
@@ -166,7 +164,7 @@ public final class JournalFollower implements RecordHandler {
     }
     lock.lock();
     try {
-      // Reverse key order removes targets before their jobs, which the indexes still need.
+      // Remove in reverse key order, because the indexes need a job until its targets are gone.
       for (String key : deleted.stream().sorted(Comparator.reverseOrder()).toList()) {
         // Keep the entity in the engine's state if the engine has just written it again.
         if (state.find(key).equals(view.read(known -> known.find(key)))) {
@@ -355,7 +353,7 @@ public final class JournalFollower implements RecordHandler {
     return gate.current();
   }
 
-  /** Returns the keys where the last record was ignored, because an outdated owner wrote it. */
+  /** Returns the entity keys whose last journal record was ignored because it came from a former owner of the engine. */
   Set<String> ignored() {
     return ignored;
   }

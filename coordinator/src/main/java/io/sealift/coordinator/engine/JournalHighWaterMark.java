@@ -86,8 +86,7 @@ public final class JournalHighWaterMark {
     try {
       AtomicFile.writePrivate(file, JournalCodec.text(newest) + "\n" + second);
     } catch (IOException e) {
-      // The journal itself is fine, so this is only a warning. A loss of records would go unnoticed
-      // after a restart.
+      // Only warn, because the journal is intact. The only risk is that, after a restart, this coordinator cannot detect lost journal records.
       LOGGER
           .atWarn()
           .addKeyValue("file", file)

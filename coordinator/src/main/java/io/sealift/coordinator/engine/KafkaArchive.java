@@ -51,7 +51,7 @@ public final class KafkaArchive implements JobArchive, AutoCloseable {
   private static final int FETCH_BYTES = 64 << 10;
 
   /**
-   * How many requests may wait for Kafka at once, at most two of one account. Further ones are
+   * The maximum number of concurrent archive reads, of which one account may use two. Further reads are
    * refused, because they would block the API's threads.
    */
   private static final int READERS = 4;
@@ -62,7 +62,7 @@ public final class KafkaArchive implements JobArchive, AutoCloseable {
   private final FairShareLimiter<AccountId> readers = new FairShareLimiter<>(READERS);
 
   /**
-   * The offsets by kind and account. Synchronize on this map for any access to it or its values.
+   * The Kafka offsets of archived records, by kind (job or operation) and account. Synchronize on this map for any access to it or its values.
    */
   private final Map<String, Offsets> places = new HashMap<>();
 
@@ -107,7 +107,7 @@ public final class KafkaArchive implements JobArchive, AutoCloseable {
     }
   }
 
-  /** Handles a topic that was deleted and recreated. Other topics are ignored. */
+  /** Handles the deletion and recreation of the archive topic. Does nothing for other topics. */
   public void recreated(String topic) {
     reader.recreated(topic);
   }

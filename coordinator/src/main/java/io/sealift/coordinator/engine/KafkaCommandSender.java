@@ -32,14 +32,13 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands over Kafka, and waits until their outcomes appear in this coordinator's view of
- * the journal.
+ * Sends commands over Kafka, and waits until their outcomes appear in this coordinator's replica of the cluster state.
  */
 public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   /** How long the sender waits for an outcome. The engine ignores older commands. */
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  // The maximum time that a command waits for Kafka's client.
+  // The maximum time to wait for the Kafka producer to accept a command.
   private static final Duration HANDOVER = Duration.ofSeconds(2);
 
   // The time in which the engine must decide a command. It is shorter than TIMEOUT, to leave time
@@ -120,7 +119,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     }
   }
 
-  /** Learns the broker's time from an empty record, unless the time is already known. */
+  /** Writes an empty record to learn the broker's time from its timestamp, unless that time is already known. */
   private void askForTime(long since) throws InterruptedException {
     Duration left = HANDOVER.minus(waited(since));
     if (left.isNegative()) {

@@ -76,7 +76,7 @@ public final class KafkaJobJournal implements JobJournal {
   /**
    * Connects to Kafka. Earlier owners keep write access until {@link #claim}.
    *
-   * @param journal reads the journal while this object exists
+   * @param journal the journal's follower, which must keep running until this object is closed
    */
   public KafkaJobJournal(
       KafkaSettings settings, JournalFollower journal, JournalHighWaterMark mark, Clock clock) {
@@ -235,7 +235,7 @@ public final class KafkaJobJournal implements JobJournal {
     long begin = System.nanoTime();
     producer.beginTransaction();
     for (ProducerRecord<String, byte[]> message : messages) {
-      // A failed send also fails the commit.
+      // The future can be ignored, because a failed send also fails the commit.
       Future<RecordMetadata> unused =
           producer.send(message, (at, problem) -> appended(at, problem, begin));
     }
@@ -246,7 +246,7 @@ public final class KafkaJobJournal implements JobJournal {
     producer.commitTransaction();
   }
 
-  /** Returns the error if Kafka will never accept a record. Empty for problems of Kafka itself. */
+  /** Returns the cause if the failure is due to the record itself, so that retrying cannot help. Returns empty for a Kafka outage. */
   private static Optional<Throwable> faultOfRecord(Throwable problem) {
     return Stream.iterate(problem, Objects::nonNull, Throwable::getCause)
         .filter(

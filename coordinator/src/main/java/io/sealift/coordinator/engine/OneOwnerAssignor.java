@@ -12,8 +12,7 @@ import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Assigns all inputs of the engine to one coordinator. The owner of the engine keeps them as long
- * as it is a member, and reads on while others join or leave. Without an owner, the first
+ * Assigns all inputs of the engine to one coordinator. The owner of the engine keeps them as long as it stays in the consumer group, and keeps reading while other coordinators join or leave. Without an owner, the first
  * coordinator in the alphabet gets them. Kafka's client creates this object.
  */
 public final class OneOwnerAssignor implements ConsumerPartitionAssignor {

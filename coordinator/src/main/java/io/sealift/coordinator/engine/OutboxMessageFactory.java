@@ -68,12 +68,12 @@ public final class OutboxMessageFactory {
     this.administrator = administrator;
   }
 
-  /** The administrator's account. It must exist from the first start of the cluster. */
+  /** Provides the administrator's account, which must exist from the first start of the cluster. */
   public interface Administrator {
     AccountId accountId();
 
     /**
-     * Returns the administrator's account, created or completed with its access key if necessary.
+     * Returns the administrator's account, creating the account or adding its access key if either is missing.
      */
     Account account(Optional<Account> existing);
 
@@ -112,12 +112,11 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Returns the messages that a new owner sends to agents at once: each region's keys and store.
+   * Returns the messages that a new owner of the engine sends to agents at once: each region's keys and store.
    * The jobs' directives follow in later batches, because there may be very many jobs.
    */
   List<ProducerRecord<String, byte[]>> messagesAtClaim(Changes changes) {
-    // The stores come last, because an agent starts when it hears of its store, and must know its
-    // keys by then.
+    // Send the store confirmations last: an agent starts work as soon as its store is confirmed, and needs the key directives before that.
     return Stream.of(
             suspended(changes.state()),
             removedKeys(changes),
@@ -207,8 +206,7 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Returns the decision that emits progress events. They share the transactions of the other
-   * events, so that no progress event follows the end of its target.
+   * Returns the decision that emits progress events. Progress events are written in the same transactions as other events, so they never arrive after a target's final event.
    */
   Decision progress(Changes changes, Instant now) {
     return Decision.repeated("progress events", () -> events.addProgress(changes, now));

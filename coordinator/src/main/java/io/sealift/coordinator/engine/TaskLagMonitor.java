@@ -91,7 +91,7 @@ public final class TaskLagMonitor implements AutoCloseable {
     }
   }
 
-  // Kafka returns null for a partition that the group has not read from yet.
+  // Sums the lag of the partitions. An entry is null if the group has not read that partition yet.
   static Optional<Long> sum(Collection<@Nullable SharePartitionOffsetInfo> partitions) {
     return partitions.stream()
         .filter(Objects::nonNull)

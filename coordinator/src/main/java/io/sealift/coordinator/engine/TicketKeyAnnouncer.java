@@ -179,7 +179,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     removeLeftovers();
   }
 
-  // A failed announcement does no harm, because agents keep the key.
+  // Repeats the announcement. A failure is harmless, because agents cache the ticket key.
   private void announceAgain() throws InterruptedException {
     if (replaced.getAsBoolean()) {
       return;

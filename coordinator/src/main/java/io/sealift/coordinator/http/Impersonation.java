@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Lets an administrator act for another account: the one in the parameter {@code account}, or else
- * the owner of the object in the path. {@link Permissions#allowsImpersonation} names the actions.
+ * the owner of the object in the path. {@link Permissions#allowsImpersonation} defines the actions for which this is allowed.
  */
 final class Impersonation {
   static final String PARAMETER = "account";
@@ -43,8 +43,7 @@ final class Impersonation {
   }
 
   /**
-   * Refuses to delete another account's image unless the request names that account. An
-   * administrator's list includes such images, and a script may delete all listed ids.
+   * Refuses to delete another account's image unless the request names that account. This guards against a script that deletes every listed image, because an administrator's list includes other accounts' images.
    */
   private static void refuseDeletion(RestCall call, AccountId owner) {
     if (call.audit().action().equals(ImageApi.DELETE_IMAGE.toString())) {
@@ -68,8 +67,7 @@ final class Impersonation {
     boolean isLook = call.audit().action().startsWith("GET");
     return state
         .image(path.getOrDefault("imageId", ""))
-        // Do not impersonate the owner to read an image that is shared with the administrator. As
-        // an ordinary recipient, the administrator can export it.
+        // An administrator reads an image that is shared with them as an ordinary recipient, not as its owner, and so can still export the image.
         .filter(image -> !isLook || state.images().relation(call.account(), image).isEmpty())
         .map(Image::account)
         .or(() -> state.job(work).map(CopyJob::account))

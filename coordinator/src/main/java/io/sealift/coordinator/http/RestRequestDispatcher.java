@@ -113,7 +113,7 @@ record RestRequestDispatcher(
             });
   }
 
-  /** Runs the endpoint, and adapts the command that a refusal suggests to the caller's rights. */
+  /** Runs the endpoint. If the request is refused with a suggested command, adapts that suggestion to the caller's permissions. */
   private static CompletionStage<Response> answer(RestCall call, RouteHandler endpoint) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(endpoint::handle)
@@ -213,7 +213,7 @@ record RestRequestDispatcher(
   }
 
   /**
-   * Adds upgrade advice to a refusal that a newer client's unknown path or field may have caused.
+   * Adds upgrade advice to an error if a newer client may have used a path or field that this server does not know.
    * Otherwise the user would suspect a missing object or a typo.
    */
   private static Refusal forNewerClient(Refusal refusal, String advice) {

@@ -213,8 +213,7 @@ final class ClusterChecks {
   private record ClosedLink(RegionId source, RegionId target, String why) {}
 
   /**
-   * Reports links on which the target region cannot reach the source, but only while a copy waits
-   * for them. An unreachable site is otherwise normal, for example behind NAT.
+   * Reports links on which the target region cannot reach the source, but only while a copy is waiting for the link. An unreachable site is otherwise normal, for example behind NAT.
    */
   static void links(
       ClusterState state, RegionReader regions, Instant now, List<ProblemFinding> found) {

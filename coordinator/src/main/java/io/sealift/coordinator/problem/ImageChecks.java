@@ -93,8 +93,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
             .distinct()
             .flatMap(id -> state.image(id).stream())
             .toList();
-    // Name reporters from other accounts only by account, so that the image's owner does not learn
-    // their access keys.
+    // If a reporter belongs to another account, show only that account, to hide the reporter's access key from the image's owner.
     List<String> reporters =
         reports.stream()
             .map(DigestMismatch::reporter)
@@ -116,9 +115,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
               "--region",
               region));
     }
-    // Only warn if the disks are already marked as damaged, which is reported separately, or if
-    // only other accounts have reported wrong bytes, because they must not be able to raise an
-    // alarm.
+    // Raise an alarm only if the owner's account reported the mismatch; other accounts can cause only a warning. Disks already marked as damaged are reported separately.
     boolean needsPerson =
         disks.stream().anyMatch(disk -> disk.status() == Snapshot.Status.AVAILABLE)
             && reports.stream().anyMatch(report -> report.reporter().account().equals(owner));
@@ -133,8 +130,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
   }
 
   /**
-   * Whether a lost image is still needed. False for an expired or withdrawn version, and for one
-   * that the region has got again.
+   * Whether a lost image is still needed. False for an expired or withdrawn version, and for a version that has since been copied to the region again.
    */
   private boolean isMissed(Image lost) {
     Version version = Version.of(state, lost.version());

@@ -99,8 +99,7 @@ final class ProblemFinding {
   }
 
   /**
-   * Marks this problem as a reason for agents to be offline: the agents of its region, or all
-   * agents if it has no region.
+   * Marks this problem as a possible cause of offline agents in its region, or in all regions if the problem is cluster-wide.
    */
   ProblemFinding cuttingOff() {
     cutsOff = true;

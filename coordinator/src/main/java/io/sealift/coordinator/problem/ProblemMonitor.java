@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Runs all checks, and remembers since when each problem has lasted. Thread-safe; has a thread. */
+/** Runs all problem checks periodically on its own thread, and tracks when each problem began. Thread-safe. */
 public final class ProblemMonitor implements AutoCloseable {
   /** The period of the background checks, and so the precision of a problem's start time. */
   private static final Duration INTERVAL = Duration.ofSeconds(10);

@@ -32,7 +32,7 @@ final class RootCauseAnalysis {
     return finding -> finding.isIn(region) && List.of(codes).contains(finding.code);
   }
 
-  /** Matches the findings because of which a region can neither send nor receive an image. */
+  /** Matches the findings that prevent a region from sending and receiving images. */
   static Predicate<ProblemFinding> outageOf(RegionId region) {
     return in(
         region,
@@ -67,7 +67,7 @@ final class RootCauseAnalysis {
   }
 
   /**
-   * Finds a finding's root causes. Each recursion excludes its own finding, which prevents cycles.
+   * Returns the root causes of a finding. Visited findings are removed from the candidates, so the recursion cannot loop.
    */
   private static Set<ProblemFinding> roots(
       ProblemFinding finding, List<ProblemFinding> candidates) {

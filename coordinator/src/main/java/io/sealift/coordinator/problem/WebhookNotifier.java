@@ -143,8 +143,7 @@ public final class WebhookNotifier {
   }
 
   /**
-   * Limits announced problems in total and per code, so that a host cannot crowd out other
-   * problems.
+   * Whether another problem may be announced. Open problems are limited in total and per problem code, so that a flood of host problems cannot crowd out the rest.
    */
   private static boolean hasRoom(List<Problem> open, Problem next) {
     return open.size() < Webhook.MOST

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The agents that were heard recently, and which of them should answer a roll call. */
+/** Tracks which agents have sent a recent heartbeat, and which regions are due for a roll call. */
 public final class LiveAgents extends AgentRegistry {
   /**
    * How long a region must be silent to count as offline. It is longer than a restart of an agent
@@ -131,8 +131,7 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   /**
-   * Returns the recent request of a cloned machine that keeps asking for an agent id which another
-   * machine uses, if the region has such a clone.
+   * Returns the latest id claim of a cloned machine in the region, if any. A clone is a machine that keeps claiming an agent id that is already in use.
    */
   public synchronized Optional<IdClaimed> cloneIn(RegionId region, Instant now) {
     return claims.getOrDefault(region, Map.of()).values().stream()
@@ -141,7 +140,7 @@ public final class LiveAgents extends AgentRegistry {
         .findFirst();
   }
 
-  /** Whether the region has had no agent for a minute. False until any agent was heard. */
+  /** Whether the region has had no agent for a minute. Always false until this coordinator has heard from at least one agent. */
   public synchronized boolean isAway(RegionId region, Instant now) {
     @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
     return last != null && last.plus(ABSENCE).isBefore(now) && !isAlive(region, now);

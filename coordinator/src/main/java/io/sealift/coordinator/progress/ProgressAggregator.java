@@ -176,8 +176,7 @@ public final class ProgressAggregator {
     }
     EtaEstimator estimator = new EtaEstimator(now);
     entry.tracks.values().forEach(track -> track.addGains(estimator));
-    // After a pause or a crash, work is repeated. So the estimate uses the running attempts, not
-    // the displayed progress.
+    // Estimate the remaining time from the running attempts, not from the displayed progress, because some work is repeated after a pause or a crash.
     Map<TaskId, Long> living = livingBytes(entry);
     long left = total - bytesDone(state, target, entry, living);
     return new TargetProgress(
@@ -252,7 +251,7 @@ public final class ProgressAggregator {
     return state.segments().plainBytes(target.snapshots());
   }
 
-  /** Returns the most bytes that any attempt at each task has reported. */
+  /** Returns, for each task, the highest byte count reported by any of its attempts. */
   private static Map<TaskId, Long> mostBytes(@Nullable Entry entry) {
     Map<TaskId, Long> mostBytes = new HashMap<>();
     if (entry != null) {

@@ -94,7 +94,7 @@ public final class SiteDiagnosisStore {
     }
   }
 
-  /** Returns the stored results, without asking the site. */
+  /** Returns the region's stored diagnostic results and logs, without contacting the site. */
   public RegionLogsJson of(RegionId region, Instant now) {
     Instant asked = requests.getOrDefault(region, Instant.EPOCH);
     List<AgentLogJson> results =
@@ -127,7 +127,7 @@ public final class SiteDiagnosisStore {
   }
 
   /**
-   * Loads the diagnoses from the directory, and saves them there until the result is closed. Must
+   * Loads the diagnoses from the directory, and saves them there until the returned handle is closed. Must
    * be called after the journal is read, and before the first message.
    */
   public AutoCloseable persistIn(Path directory) throws IOException {

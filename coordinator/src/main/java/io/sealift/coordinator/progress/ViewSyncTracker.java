@@ -91,7 +91,7 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Records that the site is sent no new view for now, for example during a restore. {@code reason}
+   * Records that view updates for the site are paused, for example during a restore. {@code reason}
    * is empty if the site has never had an agent.
    */
   public synchronized void keepLastView(RegionId region, Optional<String> reason, Instant now) {
@@ -153,9 +153,7 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Returns the agents that hosts may use, the running ones first. Includes agents without contact
-   * to the head office, because they may still serve hosts, unless they are silent for {@link
-   * #GONE} or another agent has taken their address.
+   * Returns the agents that hosts may use, running agents first. Agents that have lost contact with the head office are included, because they may still serve hosts. Such an agent is dropped once it has been silent for {@link #GONE}, or another agent has taken its address.
    */
   private List<ViewApplied> serving(RegionId region, Instant now) {
     List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
@@ -198,7 +196,7 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Whether a request should wait for the site to confirm its view, which it does only if the site
+   * Whether a request should wait for the site to confirm its view. True only if the site
    * fell behind recently. A site that never confirms must not delay every command.
    */
   private synchronized boolean isWorthWaiting(RegionId region, Instant now) {

@@ -40,8 +40,7 @@ public final class CatalogJsonMapper {
 
   public static KeyJson key(ClusterState state, RegionKey known) {
     KeyDescription key = known.description();
-    // A region's built-in keys have their reference as their description, which tells the service
-    // key from the default key.
+    // Tell a region's service key from its default key by the description, which for these built-in keys holds the key reference.
     KeyReference reference =
         !known.isOfRegion()
             ? KeyReference.of(key.keyId())

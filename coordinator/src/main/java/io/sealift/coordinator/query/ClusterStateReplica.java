@@ -41,7 +41,7 @@ public final class ClusterStateReplica {
     isOutdated = is;
   }
 
-  /** Returns why the view must not answer requests now. */
+  /** Returns why this replica must not serve requests now, or empty if it may. */
   public Optional<String> outdated() {
     return isOutdated ? Optional.of("was away for long, and reads the journal again") : incomplete;
   }

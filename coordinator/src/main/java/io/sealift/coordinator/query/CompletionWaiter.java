@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until operations or jobs have ended, according to this coordinator's view. Safe for use by
+ * Waits until operations or jobs have ended, according to this coordinator's replica of the cluster state. Safe for use by
  * many threads.
  */
 public final class CompletionWaiter {

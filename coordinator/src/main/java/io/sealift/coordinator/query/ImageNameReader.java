@@ -272,7 +272,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             named.signatures(version), ruled.map(rule -> rule.copies().rule())));
   }
 
-  /** Returns a message if retention spares an old image, or expires it only in this region. */
+  /** Explains why an old image is not deleted, or notes that it has expired in its region only. */
   private static Optional<String> retention(RetainedVersions kept, Image image) {
     ImageVersions named = kept.named();
     if (kept.in(image.region()).spared().contains(image.version())) {

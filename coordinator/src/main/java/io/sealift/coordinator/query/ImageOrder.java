@@ -12,7 +12,7 @@ public enum ImageOrder {
   NEWEST,
   @JsonProperty("oldest")
   OLDEST,
-  /** Ignores case. */
+  /** Sorts by name, ignoring case. */
   @JsonProperty("name")
   NAME,
   /** The reverse of {@code name}. */

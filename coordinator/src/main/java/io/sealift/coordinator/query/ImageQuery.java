@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Selects images, their order and a page.
+ * The filters, sort order and paging for a list of images.
  *
  * @param name the exact name
  * @param search a part of the name, the id or a tag's {@code key=value}, or the beginning of the

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Selects jobs and a page.
+ * The filters and paging for a list of jobs.
  *
- * @param state {@code PAUSED} selects a part of the running jobs. {@code ARCHIVED} selects the jobs
- *     that ended long ago. Without it, they are not listed
+ * @param state {@code PAUSED} selects the running jobs that are paused. {@code ARCHIVED} selects the jobs
+ *     that ended long ago. Archived jobs are not listed otherwise
  * @param region selects jobs that copy from or to this region
  * @param search a part of the id
  * @param account selects the jobs of another account; only for administrators
@@ -37,7 +37,7 @@ public record JobQuery(
           Optional.empty(),
           new ListPage(Optional.empty(), Optional.empty()));
 
-  /** A job's state, or the archive. */
+  /** The state to filter jobs by. {@code ARCHIVED} selects archived jobs. */
   public enum State {
     RUNNING,
     PAUSED,

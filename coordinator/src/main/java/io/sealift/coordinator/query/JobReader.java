@@ -177,9 +177,7 @@ public final class JobReader {
   }
 
   /**
-   * Whether the recorded outage may be hidden from users once the target transfers data again.
-   * Tasks keep their outage record until they end. A service outage stays visible until an attempt
-   * gets further than the earlier ones, because a store may fail only at the end of each segment.
+   * Whether to stop showing an outage once the target transfers data again, although its tasks still record the outage. A failing store may accept data and fail only at the end of a segment. A service outage therefore stays visible until an attempt gets further than all earlier attempts.
    */
   private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
     return code == FailureCode.SOURCE_UNREACHABLE

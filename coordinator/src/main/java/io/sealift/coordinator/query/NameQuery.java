@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Selects names and a page of them, in alphabetical order.
+ * The filters and paging for an alphabetical list of image names.
  *
  * @param name the exact name
  * @param search a part of the name, of a label, or of an image's id or tag; or the beginning of a

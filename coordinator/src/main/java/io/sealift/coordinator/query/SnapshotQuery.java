@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Selects snapshots and a page.
+ * The filters and paging for a list of snapshots.
  *
  * @param search a part of the name or the id
  * @param keyId selects snapshots with exactly this key; the default key selects none

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Searches texts for a part. Ignores case, and spaces around the part. */
+/** A case-insensitive substring search. Leading and trailing spaces in the search term are ignored. */
 public record TextSearch(@JsonValue String part) {
   @JsonCreator
   public TextSearch {

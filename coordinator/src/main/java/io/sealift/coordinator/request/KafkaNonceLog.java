@@ -90,7 +90,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   }
 
   /**
-   * Waits until all nonces are known that other coordinators claimed before the start.
+   * Waits until this log has read all nonces that were claimed before it started.
    *
    * @throws TimeoutException if reading the topic makes no progress for {@code timeout}
    */
@@ -99,8 +99,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   }
 
   /**
-   * Handles a topic that was deleted and recreated. Other topics than the one for nonces are
-   * ignored.
+   * Handles the deletion and recreation of the nonce topic. Does nothing for other topics.
    */
   public void recreated(String topic) {
     reader.recreated(topic);

@@ -32,7 +32,7 @@ public record AccessKeyResources(ClusterState state, AccountId account, String a
   }
 
   /**
-   * Returns the updated versions or holds that result from enabling or disabling the access key.
+   * Returns the version or hold records that must be updated when the access key is enabled or disabled.
    */
   Stream<? extends Entity> after(ChangeAccessKey request) {
     return switch (request.change()) {

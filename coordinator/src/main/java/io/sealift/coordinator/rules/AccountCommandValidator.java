@@ -31,10 +31,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The rules for accounts, access keys and resource groups. */
+/** Validates commands that change accounts, access keys and resource groups. */
 public record AccountCommandValidator(ClusterState state, AccountId caller) {
   /**
-   * The most access keys of an account. Together with {@link #MAX_SCOPE_BYTES}, this keeps an
+   * The maximum number of access keys per account. Together with {@link #MAX_SCOPE_BYTES}, this keeps an
    * account small enough for one record of the journal.
    */
   static final int MAX_KEYS = 250;
@@ -175,8 +175,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     }
     AccessKeyResources legacy =
         new AccessKeyResources(state, account.accountId(), request.accessKeyId());
-    // Allow disabling a key that is already deleted if it has imported versions, so that those can
-    // be marked as untrusted when a theft is noticed late.
+    // Even a deleted access key can be disabled if it was used for imports. This marks its versions as untrusted when the key's theft is noticed late.
     if (!found
         && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key")

@@ -127,7 +127,7 @@ public record AccountResources(ClusterState state, AccountId account) {
                     "jobId", "there is no job " + id + " that can still change"));
   }
 
-  /** Returns a key of the account that is not destroyed. */
+  /** Returns the account's encryption key with this id, unless the key has been destroyed. */
   public Optional<KeyDescription> key(String id) {
     return state
         .key(id)
@@ -200,7 +200,7 @@ public record AccountResources(ClusterState state, AccountId account) {
     return KeyReference.of(key.keyId());
   }
 
-  /** Refuses a name that another image of the account has in the region. */
+  /** Refuses an image name that the account already uses in the region. The image {@code butFor} is ignored. */
   void requireFreeName(String field, RegionId region, String name, Optional<ImageId> butFor) {
     boolean taken =
         state.images().named(account, region, name).stream()

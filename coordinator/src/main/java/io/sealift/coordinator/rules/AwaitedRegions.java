@@ -34,7 +34,7 @@ public final class AwaitedRegions {
   }
 
   /**
-   * Returns the region, or one of its hubs, if no machine has ever joined it. Releases do not wait
+   * Looks among this region and its hubs for a region that no machine has ever joined. Releases do not wait
    * for such a region, because it has no hosts yet.
    */
   public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {

@@ -42,7 +42,7 @@ final class BootFactsResolver {
     }
   }
 
-  /** Decides the boot facts of a new version. Refuses files that contradict the version before. */
+  /** Decides the boot facts of a new version. Refuses the import if its files contradict the previous version's boot facts. */
   Resolution after(Optional<BootFacts> before) {
     if (before.isEmpty()) {
       return first();

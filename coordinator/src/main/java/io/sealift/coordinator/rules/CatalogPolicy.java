@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings and limits that the rules use.
+ * The configured settings and limits that requests are validated against.
  *
  * @param inheritance whether a copy inherits the tags of its source
  * @param maxImageBytes {@code CopyImage} refuses larger images; their snapshots can be copied

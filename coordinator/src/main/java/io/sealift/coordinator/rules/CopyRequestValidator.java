@@ -37,8 +37,7 @@ import java.util.Set;
  *       key.
  * </ul>
  *
- * <p>Without {@code encrypt}, the key of a replication rule comes first. A region can require
- * encryption. It refuses {@code encrypt: false}, and handles a missing {@code encrypt} as true.
+ * <p>Without {@code encrypt}, a key set by the replication rule takes precedence. A region that requires encryption refuses {@code encrypt: false}, and handles a missing {@code encrypt} as true.
  */
 public final class CopyRequestValidator {
   public static final int DEFAULT_PRIORITY = 5;
@@ -353,7 +352,7 @@ public final class CopyRequestValidator {
     own.requireRoom(field + ".region", region, policy.maxImages());
   }
 
-  /** Returns the disks of the older version that the request names, or none. */
+  /** Returns the snapshots that the request specifies as the base for a delta transfer, or an empty list if it specifies no base. */
   private List<SnapshotId> bases(
       String field,
       CopyTargetRequest wanted,

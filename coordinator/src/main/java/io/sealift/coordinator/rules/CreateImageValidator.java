@@ -27,7 +27,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The rules for creating an image from existing snapshots. The image is available at once.
+ * Validates requests to create an image from existing snapshots. The image is available at once.
  *
  * <p>The image's id is derived from the account and the client token. A repeated request therefore
  * returns the same image, even after the record of its token has expired.
@@ -87,8 +87,7 @@ public final class CreateImageValidator {
   }
 
   /**
-   * Adds the boot facts that the request leaves out: those of an image with the same system disk,
-   * or else those of the version before.
+   * Fills in the boot facts that the request omits. They are taken from an image with the same system disk, or else from the previous version.
    */
   private static Traits traits(ClusterState state, Image image, Traits stated) {
     SnapshotId system = image.snapshots().get(0);

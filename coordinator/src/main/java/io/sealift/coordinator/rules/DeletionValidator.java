@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The rules for deleting images and snapshots, and for cancelling copies. */
+/** Validates requests to delete images and snapshots, and to cancel copies. */
 public final class DeletionValidator {
   private DeletionValidator() {}
 

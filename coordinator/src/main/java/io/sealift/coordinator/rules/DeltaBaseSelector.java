@@ -32,15 +32,14 @@ import java.util.stream.Stream;
  * importer needs this right, because no pages are requested from the sender.
  */
 public record DeltaBaseSelector(ClusterState state) {
-  /** The most versions or snapshots that are compared, to bound the time of one decision. */
+  /** The maximum number of versions or snapshots to compare, to bound the time of one decision. */
   private static final int MAX_CANDIDATES = 200;
 
-  /** The least fraction of common data that a base needs. Less is not worth indexing the base. */
+  /** The minimum fraction of data that a base must share with the new disk. Below it, the savings do not justify indexing the base. */
   private static final double MIN_SHARE = 0.05;
 
   /**
-   * How much larger (as a fraction of the data) another disk's overlap must be to beat the nearest
-   * version of the same name as the base. The margin allows for the sampling error of sketches.
+   * The nearest version of the same image name is the preferred base. Another disk is chosen only if its fraction of matching data is higher by this margin. The margin allows for the sampling error of sketches.
    */
   private static final double MARGIN = 0.2;
 
@@ -109,7 +108,7 @@ public record DeltaBaseSelector(ClusterState state) {
    * Selects the base for one disk of an import: the base that is already assigned, or else the most
    * similar readable disk. Empty if there is none, or if the import must send all blocks.
    *
-   * @param isInScope whether the scope of the access key that uploads covers an image
+   * @param isInScope tests whether an image is in the scope of the uploader's access key
    */
   public Optional<SnapshotId> ofImport(
       TargetCopy target, int position, Snapshot imported, Predicate<Image> isInScope) {
@@ -192,8 +191,7 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Whether the disk can be an unrestricted base without leaking data: the sending region has a
-   * copy of it, and the source's importer, if any, may read it.
+   * Whether a patch may use all of this disk as its base without leaking data. This requires that the sending region has a copy of the disk, and that the source's importer, if any, may read the disk.
    */
   private boolean maySearch(TargetCopy target, RegionId sender, Snapshot disk) {
     return maySearch(target.account(), versions(target), sender, disk);
@@ -237,7 +235,7 @@ public record DeltaBaseSelector(ClusterState state) {
                     .map(disk -> new BaseJson(base.value(), base.value())));
   }
 
-  /** Returns the images with this disk that the account owns, or that are shared with it. */
+  /** Returns the account's own and shared images that contain this disk. */
   private Stream<Image> seenImages(AccountId account, SnapshotId disk) {
     return state
         .imagesOf(disk)

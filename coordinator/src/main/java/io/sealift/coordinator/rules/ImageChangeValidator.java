@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The rules for changing the attributes of images, and for sharing them. */
+/** Validates requests to change an image's attributes or to share it. */
 public final class ImageChangeValidator {
-  /** The most accounts that one request can add to an image, or remove from it. */
+  /** The maximum number of accounts that one request can add to or remove from an image's shares. */
   public static final int ACCOUNTS_PER_CALL = 10;
 
   private static final List<String> SUPPORT = List.of("supported", "unsupported");
@@ -199,7 +199,7 @@ public final class ImageChangeValidator {
     return image;
   }
 
-  /** Returns the first ten accounts. Further ones are ignored, as ECS documents. */
+  /** Returns the first ten accounts. Further ones are ignored, as the ECS API specifies. */
   public static List<String> limitToOneCall(List<String> accounts) {
     return accounts.subList(0, Math.min(ACCOUNTS_PER_CALL, accounts.size()));
   }

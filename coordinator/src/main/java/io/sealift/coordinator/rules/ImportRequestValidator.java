@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The rules for the fields of an import, and its plan. {@link ImportVersionMatcher} decides whether
+ * Validates an import request and builds its {@link ImportPlan}. {@link ImportVersionMatcher} decides whether
  * an import needs an upload at all.
  */
 public record ImportRequestValidator(ClusterState state, AccountId account) {
@@ -131,7 +131,7 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     RequestFieldValidator.traits(Traits.NONE.withPlatform(request.platform()));
   }
 
-  /** Checks the fields that need no disks, and returns the region. */
+  /** Validates the request fields that do not depend on the disks, and returns the target region. */
   RegionId requireWellFormed(ImportRequest request) {
     RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
     RequestFieldValidator.name("name", request.name());
@@ -150,7 +150,7 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     return region;
   }
 
-  /** Returns the key that the request names. Refuses one that cannot encrypt. */
+  /** Returns the encryption key that the request specifies, if any. Refuses the request if that key cannot be used for encryption. */
   Optional<KeyReference> chosenKey(ImportRequest request, RegionId region) {
     AccountResources own = new AccountResources(state, account);
     return request
@@ -164,8 +164,7 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the encryption key for a request that names none. A seed gets the key that a copy would
-   * have got.
+   * Returns the encryption key for a request that names none. A seed import uses the same key as a copy of the version to this region would.
    */
   private static KeyReference usualKey(
       AccountResources own, RegionId region, ImportRequest request, Optional<SeedImport> seed) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * How an import relates to the versions that exist.
  *
  * @param image the image that the import continues or repeats, or the source of the copy
- * @param seed set if the import fills a version
+ * @param seed present if the import adds an existing version to a region
  * @param rivals the unfinished imports of the same disks that this one cannot continue
  * @param notices messages that the client shows to the user
  */
@@ -40,7 +40,7 @@ public record ImportVerdict(
         Outcome.FILLS, Optional.empty(), Optional.of(seed), List.of(), List.of());
   }
 
-  /** Returns the existing version that the disks equal. */
+  /** Returns the existing version with the same content as the imported disks, if any. */
   public Optional<VersionId> version() {
     return image.or(() -> seed.map(SeedImport::original)).map(Image::version);
   }

@@ -47,7 +47,7 @@ public final class ImportVersionMatcher {
   private final ImageVersions named;
 
   /**
-   * Creates the comparison, and refuses malformed request fields. This needs no disk digests, so a
+   * Creates a matcher, and refuses malformed request fields. This needs no disk digests, so a
    * client can validate its request before it reads its disk files.
    *
    * @param isInScope whether the scope of the importing access key covers an image
@@ -110,7 +110,7 @@ public final class ImportVersionMatcher {
    */
   private ImportVerdict ofUnreadFile() {
     if (request.version().isPresent()) {
-      // A version number asks for a seed, so require the file instead of copying over the link.
+      // A request with a version number is a seed import, which must upload the local file.
       return ImportVerdict.of(Outcome.DISKS_NEEDED);
     }
     Optional<Build> build = request.digest().or(this::digestOfSameFile).map(request::build);
@@ -125,7 +125,7 @@ public final class ImportVersionMatcher {
         .orElse(ImportVerdict.of(Outcome.DISKS_NEEDED));
   }
 
-  /** Returns the digest of the newest or a withdrawn version that has the same file checksum. */
+  /** Returns the digest of a version that was imported from a file with the same checksum. Only the newest version and withdrawn versions are searched. */
   private Optional<ImageDigest> digestOfSameFile() {
     Stream<Version> withdrawn =
         ImageNameRecord.of(state, named.id()).withdrawn().stream()
@@ -170,9 +170,7 @@ public final class ImportVersionMatcher {
    * Returns an existing version that has the same build and a usable image. Ignores images with a
    * reported digest mismatch, so that an import can replace a forged image.
    *
-   * <p>In the region where the newest version was imported, only that version counts: an old build
-   * is a new version there, because that is how a CI job reverts a change. In other regions, all
-   * versions count, because a disk may travel to a site for days.
+   * <p>In the region where the newest version was imported, only the newest version can match. Importing an old build there creates a new version, which lets a CI job revert a change. In other regions any version can match, because shipping a disk to a site may take days.
    */
   private Optional<VersionId> equalVersion(Build wanted) {
     boolean isHome =
@@ -218,8 +216,7 @@ public final class ImportVersionMatcher {
   }
 
   /**
-   * Whether the image has the wanted build. An unsigned version must also match the boot facts that
-   * the request omits, so that a stolen access key cannot plant facts that a publisher then signs.
+   * Whether the image has the wanted build. For an unsigned version, all boot facts are compared, even those that the request omits. Otherwise an attacker with a stolen access key could plant boot facts that a publisher later signs unknowingly.
    */
   private boolean isBuildOf(Image image, Build wanted) {
     return image
@@ -236,7 +233,7 @@ public final class ImportVersionMatcher {
     return image.isBeingCreated() && image.onlyClaimsDigest();
   }
 
-  /** Whether the request can resume this running import. A seed's label and file may differ. */
+  /** Whether the request can resume this running import. A seed import can be resumed even with a different label or file. */
   private boolean canContinue(Image image, Optional<SeedImport> seed) {
     Version version = Version.of(state, image.version());
     boolean fills = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
@@ -253,7 +250,7 @@ public final class ImportVersionMatcher {
   }
 
   /**
-   * Returns the verdict for an existing version: up to date, or a copy. {@link
+   * Returns the verdict for an import that matches an existing version: either the region is up to date, or the version must be copied there. {@link
    * CopyRequestValidator} refuses that copy if the region's image uses another key, or cannot be
    * used.
    *
@@ -283,7 +280,7 @@ public final class ImportVersionMatcher {
         .filter(image -> complete.contains(ImageStatusResolver.of(state, image)));
   }
 
-  /** Checks the import's boot facts. A conflict with an equal, finished version only warns. */
+  /** Checks the import's boot facts. If they conflict with those of a finished version with the same content, the verdict gets a warning and the import is not refused. */
   private ImportVerdict withBootFacts(ImportVerdict verdict) {
     BootFactsResolver machine = new BootFactsResolver(request);
     machine.requireTypedModeFits();
@@ -309,8 +306,7 @@ public final class ImportVersionMatcher {
   }
 
   /**
-   * Returns the newest finished version, skipping unsigned ones. Otherwise an import with a stolen
-   * access key would make the next unchanged build count as new, and so expire older versions.
+   * Returns the newest finished version, skipping unsigned ones. An unsigned version may come from a stolen access key. If it counted, re-importing an unchanged build would create a new version, and retention would delete older ones.
    */
   private Optional<Version> newestFinished() {
     return named
@@ -378,7 +374,7 @@ public final class ImportVersionMatcher {
         Optional.empty());
   }
 
-  /** Returns the region's unfinished imports of the name, apart from this version's. */
+  /** Returns the unfinished imports of this image name in the region, except the import of version {@code own}. */
   public List<UnfinishedImport> unfinished(Optional<VersionId> own) {
     return named
         .newestFirst()

@@ -68,8 +68,7 @@ public final class JoinTokenValidator {
   }
 
   /**
-   * Returns the records that change when a machine uses a join token. A repetition changes nothing,
-   * so a token gives one access key.
+   * Returns the records that change when a machine uses a join token. Using the token again changes nothing, so each token creates at most one access key.
    *
    * @throws RefusedException as {@link #requireValidToken} does, or with {@code CONFLICT} if the
    *     token's account is disabled or has too many access keys

@@ -50,8 +50,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Infers the account from the joined machines' access keys, because a restore by release 0.1.0
-   * has dropped the join tokens.
+   * Infers the account from the joined machines' access keys. This fallback is needed because Sealift 0.1.0 dropped the join tokens during a restore.
    */
   private Optional<AccountId> accountOfKeys() {
     // If the region's machine was replaced, include disabled access keys, because the replacement
@@ -141,8 +140,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Disables the joined machines' access keys. Also removes their suspensions, because the
-   * confirmation of a restore would enable the keys.
+   * Disables the joined machines' access keys. Also removes their suspension records, so that confirming a restore does not enable the keys again.
    */
   public CatalogChange disable() {
     List<Entity> accounts = new ArrayList<>();

@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The rules for aliases and deletion protection of keys, and for changes of one key. */
+/** Validates changes to encryption keys, including their aliases and deletion protection. */
 public record KeyChangeValidator(ClusterState state, AccountId account) {
   private static final Pattern FORM = Pattern.compile("alias/[A-Za-z0-9_/-]{1,249}");
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final String FIELD = "aliasName";
 
-  /** The most aliases of one key, because a site gets them all in one message. */
+  /** The maximum number of aliases per key. All aliases of a key must fit in one message. */
   private static final int MAX_ALIASES = 100;
 
   /**
@@ -92,7 +92,7 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the command that gives an existing key its name as an alias, for example after a
+   * Returns the command that creates the alias {@code name} for an existing key, for example after a
    * rebuild has found the key. Empty if the key has this name already.
    *
    * @throws RefusedException with {@code NOT_FOUND} for an unknown key, with {@code CONFLICT} if
@@ -154,7 +154,7 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
   }
 
   /**
-   * Saves the text of a rotation interval.
+   * Saves a key's rotation interval exactly as the user wrote it.
    *
    * @throws RefusedException with {@code NO_SUCH_KEY} unless the account owns the key
    */
@@ -171,8 +171,7 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
   }
 
   /**
-   * Refuses a change while another one is running: agents could make and report the two in any
-   * order.
+   * Refuses a change to a key while another change to it is running, because agents could apply and report the two changes in either order.
    *
    * @throws RefusedException with {@code CONFLICT}
    */

@@ -20,8 +20,7 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   private static final int MAX_CHARACTERS = 131_072;
 
   /**
-   * The most bytes of one account's keys in the key ring's file, because a ring's backup holds only
-   * 540 KiB. The next two constants estimate the sizes in that file.
+   * The maximum size of one account's keys in the key ring file. It is limited because a key ring backup holds only 540 KiB. The next two constants estimate the sizes in that file.
    */
   private static final int MAX_BYTES = 400 << 10;
 
@@ -56,8 +55,7 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   }
 
   /**
-   * Refuses the request if the account's keys already take nearly all the space that a backup of
-   * the key ring has.
+   * Refuses the request if the account's keys are already close to the size limit of a key ring backup.
    *
    * @throws RefusedException with {@code FORBIDDEN}
    */

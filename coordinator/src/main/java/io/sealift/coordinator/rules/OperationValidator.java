@@ -17,8 +17,7 @@ public final class OperationValidator {
   private static final String FIELD = "operationId";
 
   /**
-   * The most unfinished verifications of an account in a region, because other accounts'
-   * verifications wait behind them.
+   * The maximum number of unfinished verifications per account and region. It keeps one account from filling the queue that all accounts share.
    */
   private static final int MAX_VERIFICATIONS = 50;
 

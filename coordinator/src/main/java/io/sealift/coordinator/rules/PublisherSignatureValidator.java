@@ -16,8 +16,7 @@ import java.util.Optional;
 /** Verifies publishers' signatures, and limits how many a version stores. Has no side effects. */
 public record PublisherSignatureValidator(ImageVersions named) {
   /**
-   * The most signatures of one version. Each site gets them with its view, so a stolen key must not
-   * be able to add many.
+   * The maximum number of signatures per version. Every site downloads all signatures, so the limit keeps an attacker with a stolen key from flooding the sites.
    */
   static final int MOST_SIGNATURES = 8;
 

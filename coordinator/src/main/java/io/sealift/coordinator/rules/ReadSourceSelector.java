@@ -63,8 +63,7 @@ public final class ReadSourceSelector {
   }
 
   /**
-   * Returns why a site must not serve a finished image. Faults of its store and its key ring do not
-   * count, because the site knows better than the journal when they end.
+   * Returns why a site must not serve a finished image. Store and key ring outages are ignored, because the site notices their end before the journal does.
    */
   public static Optional<Refusal> refusalAtSite(ClusterState state, Image image) {
     try {

@@ -25,7 +25,7 @@ public final class ReplicationRetryPolicy {
         .isPresent();
   }
 
-  /** Whether the job is a cancelled copy to one region, and its account's rule wants that copy. */
+  /** Whether the job is a cancelled single-region copy that the account's replication rule still requires. */
   public static boolean isWanted(ClusterState state, CopyJob job) {
     return job.state() == JobState.CANCELLED
         && job.kind() == JobKind.COPY

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Checks a request that sets or changes a replication rule. Checking changes nothing. */
+/** Validates a request to set or change a replication rule. Has no side effects. */
 public record ReplicationRuleValidator(
     ClusterState state, CatalogPolicy policy, AccountId account) {
 
@@ -31,7 +31,7 @@ public record ReplicationRuleValidator(
   private static final Duration MAX_TIME = Duration.ofDays(366);
 
   /**
-   * Returns the name with its new rule. Fields that the request leaves out keep their values.
+   * Validates the request, and returns the image name's record with the updated replication rule. Fields that the request leaves out keep their values.
    *
    * @throws RefusedException if the name, a region or a key is unknown or unusable, with {@code
    *     INVALID} for a bad value or a missing hub, or with {@code FORBIDDEN} for a transfer mode
@@ -131,7 +131,7 @@ public record ReplicationRuleValidator(
         .toList();
   }
 
-  /** Refuses a transfer mode that the settings forbid on a link that the rule may use. */
+  /** Rejects the replication rule if its transfer mode is forbidden on any link that its copies may use. */
   private void requireTransfer(ImageVersions named, ReplicationRule rule) {
     List<RegionId> sources =
         named
@@ -147,9 +147,7 @@ public record ReplicationRuleValidator(
     }
   }
 
-  /**
-   * Refuses a rule unless the region's hub gets each version too: by the rule, or because the
-   * versions are imported there.
+  /** Rejects the replication rule if the region's hub would not receive the versions. The hub must be covered by the rule, or be the region into which the versions are imported.
    */
   private void requireHub(
       ImageVersions named, RegionId region, Predicate<RegionId> isCovered, RuleChange request) {

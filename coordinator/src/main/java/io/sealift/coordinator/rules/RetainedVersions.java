@@ -36,20 +36,17 @@ public record RetainedVersions(
    *
    * @param wanted the versions to keep, in copy order: the latest, the candidate, then from new to
    *     old
-   * @param spared old versions that are neither copied nor deleted, because the newer versions that
-   *     would expire them came from an access key that may be stolen
+   * @param spared old versions that are neither copied nor deleted. They would normally expire, but their successors were imported with a possibly stolen access key
    */
   public record RetentionSets(
       Set<VersionId> wanted, Set<VersionId> expired, Set<VersionId> spared) {}
 
-  /** Keeps the newest released versions, all that are newer than the latest, and pinned ones. */
+  /** Computes which versions the rule retains: the newest released versions, all versions newer than {@code latest}, and pinned versions. */
   public static RetainedVersions of(ImageVersions named, ReplicationRule rule) {
     return of(named, rule, named::isReleased);
   }
 
-  /**
-   * Computes the retained versions as if exactly those that match {@code isReleased} were released,
-   * to preview the effect of a release.
+  /** Computes the retained versions, using {@code isReleased} to decide which versions count as released. This previews the effect of a release.
    */
   public static RetainedVersions of(
       ImageVersions named, ReplicationRule rule, Predicate<Version> isReleased) {
@@ -117,7 +114,7 @@ public record RetainedVersions(
         .orElseThrow();
   }
 
-  /** Whether the rule copies the version to the region if it is not there. */
+  /** Whether the replication rule requires a copy of this version in the region. */
   public boolean wants(VersionId version, RegionId region) {
     return (rule.covers(region) || named.isRefilled(version, region))
         && isKeptOnRoute(version, region);
@@ -131,12 +128,12 @@ public record RetainedVersions(
             .orElse(true);
   }
 
-  /** Returns the regions that want the version, in order. */
+  /** Returns the regions that should have this version under the replication rule, sorted by id. */
   public List<RegionId> regions(VersionId version) {
     return named.state().regions().stream().filter(region -> wants(version, region)).toList();
   }
 
-  /** Returns the regions that want the version, and that a release waits for. */
+  /** Returns the regions that must receive this version before it can be released. */
   public List<RegionId> awaited(VersionId version) {
     return AwaitedRegions.of(named.state(), rule).stream()
         .filter(region -> wants(version, region))
@@ -152,7 +149,7 @@ public record RetainedVersions(
     return named.images(version).allMatch(this::isExpired);
   }
 
-  /** Returns why retention must not delete an image of an expired version now. */
+  /** Returns the reason why retention must keep this image although its version has expired, or empty if the image may be deleted. */
   public static Optional<String> protection(ImageVersions named, Image image) {
     if (Restore.awaitsComparison(named.state(), image.region())) {
       return Optional.of(Restore.WAITS);
@@ -190,10 +187,7 @@ public record RetainedVersions(
         && advancesRegion(named, image);
   }
 
-  /**
-   * Whether the image's region has no usable image of a newer version. A released version is
-   * compared only with released versions. Unreleased versions qualify only in regions that the
-   * replication rule covers; withdrawn and unsigned versions never qualify.
+  /** Whether this image is newer than everything usable that its region has of the same name. <p>A released image is compared only with released versions. For an unreleased image, the result is false unless the replication rule covers the region. It is always false for a withdrawn or unsigned version.
    */
   public static boolean advancesRegion(ImageVersions named, Image image) {
     Version own = Version.of(named.state(), image.version());

@@ -50,23 +50,22 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
     return of(state, account, key.scope());
   }
 
-  /**
-   * Compares an import as {@link ImportVersionMatcher} does, and accepts only a seed.
+  /** Matches an import against the existing versions using {@link ImportVersionMatcher}, and allows it only if it seeds one of them.
    *
    * @throws RefusedException with {@code NOT_PERMITTED} if the import would create a version or
    *     sets an option that only the owner may set, or with {@code CONFLICT} if the version has
    *     expired or the region's image is unusable
    */
   public ImportVerdict verdict(ImportRequest request) {
-    // First compare without the version number and the detected boot facts, because their checks
-    // could throw before the more helpful refusals below.
+    // Look up the version without the requested number and the detected boot facts. Validating
+// those first could throw, and hide the more helpful errors below.
     ImportVerdict plain =
         compare(request.withVersion(Optional.empty()).withFindings(Optional.empty()));
     RegionId region = new RegionId(request.region());
     requireNoChoices(request);
     if (request.disks().isEmpty()) {
-      // Always ask a seed key for the disks. A lookup by file checksum, which is often public,
-      // would reveal the version's digest.
+      // A client with a seed key must always describe its disks. File checksums are often public,
+// so a lookup by checksum alone would leak the version's digest.
       return ImportVerdict.of(Outcome.DISKS_NEEDED);
     }
     VersionId version =
@@ -94,9 +93,7 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
         .verdict();
   }
 
-  /**
-   * Refuses a signature, encryption key, base or transfer mode. The owner chooses these, for
-   * example in the rule, or in the cluster's settings.
+  /** Rejects an import that specifies a signature, encryption key, base or transfer mode. Only the image's owner may choose these, for example in the replication rule or the cluster's settings.
    */
   private static void requireNoChoices(ImportRequest request) {
     if (request.signature().isPresent()) {
@@ -124,9 +121,7 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
         .isPresent();
   }
 
-  /**
-   * Refuses a repeated request unless the job that its request token created is a seed import
-   * within this access key's scope.
+  /** Checks the existing job when a request token is reused. The job must be a seed import within this access key's scope.
    *
    * @throws RefusedException with {@code NOT_PERMITTED}
    */

@@ -13,7 +13,7 @@ import io.sealift.protocol.message.TransferMode;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules for creating another snapshot of an imported disk, and for changing snapshots. */
+/** Validates requests to take a snapshot of an imported disk, or to modify a snapshot. */
 public record SnapshotRequestValidator(ClusterState state, AccountId account) {
   private static final int MAX_OF_DISK = 256;
 

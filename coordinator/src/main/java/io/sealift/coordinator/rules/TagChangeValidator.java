@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The rules for tags, and for moving objects to a resource group. */
+/** Validates requests to change tags, or to move an object to a resource group. */
 public record TagChangeValidator(ClusterState state, AccountId account) {
 
   /**

@@ -73,9 +73,7 @@ public final class VersionNumbering {
         && !state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
   }
 
-  /**
-   * Whether all stores were read completely since the restore. Always false for a confirmed
-   * restore, because its record exists only while some region still awaits its comparison.
+  /** Whether every region's store has been read completely since the restore. Returns false for a confirmed restore, because its {@link Restore} record would have been removed once all regions were compared.
    */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()
@@ -86,11 +84,7 @@ public final class VersionNumbering {
         && state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
   }
 
-  /**
-   * Returns the version for a copy of an image under another name. Reuses that name's newest
-   * version if it has the same build. Also reuses an older version with the same build if the
-   * target regions have neither it nor a newer one, because users copy a series of images region by
-   * region. Otherwise returns a new version.
+  /** Chooses the version for an image that is copied to another name. <p>If that name's newest version has the same build, it is reused. An older version with the same build is reused if the target regions are still behind it, so that users can copy a series of images to one region after another. Otherwise a new version is assigned.
    */
   static VersionId under(
       ClusterState state, ImageNameId id, Image content, List<RegionId> targets) {
@@ -129,9 +123,7 @@ public final class VersionNumbering {
         .orElseGet(() -> next(state, id));
   }
 
-  /**
-   * Returns {@code wanted}, or a new version number if the region already has an image of {@code
-   * wanted}.
+  /** Returns {@code wanted}, or a new version number if the region already has an image of that version.
    */
   static VersionId freeIn(ClusterState state, VersionId wanted, RegionId region) {
     return new ImageVersions(state, wanted.nameId()).in(wanted, region).isEmpty()
@@ -139,9 +131,7 @@ public final class VersionNumbering {
         : next(state, wanted.nameId());
   }
 
-  /**
-   * Returns the version of a new image of the ECS interface. Empty if it has neither an ECS family
-   * nor a name.
+  /** Returns the next version for an image that is created through the ECS API. Empty if the image has neither an image family nor a name.
    */
   static Optional<VersionId> next(
       ClusterState state, AccountId account, ImageProfile.Traits traits, Optional<String> name) {

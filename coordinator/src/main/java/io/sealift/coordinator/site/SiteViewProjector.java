@@ -50,9 +50,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Computes what a site must know, from the journal alone. The view carries the results of the
- * cluster's rules, so agents and hosts need not repeat them. Confined to one thread.
+/** Computes a site's view from the journal. The view contains precomputed results, such as who may read each image, so agents and hosts need none of the coordinator's logic. Confined to one thread.
  */
 final class SiteViewProjector {
   // Uses empty progress and agent data, so that an image's description depends only on the journal.
@@ -72,10 +70,7 @@ final class SiteViewProjector {
     this.salt = sealer.signer().sign("sealift/1/view-pages", "");
   }
 
-  /**
-   * Returns the reason not to send the site a new view, if the journal may be missing data that the
-   * site has. Otherwise a restore of the head office would remove images and access keys from
-   * working sites.
+  /** Returns why the site must keep its current view, or empty if a new view may be sent. Views are withheld while the journal may be incomplete, so that restoring the head office does not remove images and access keys from working sites.
    */
   static Optional<String> whyKept(ClusterState state, RegionId region) {
     if (Restore.isUnconfirmed(state)) {
@@ -159,9 +154,7 @@ final class SiteViewProjector {
       List<Integer> releasedLater,
       VersionWithdrawalHistory history) {}
 
-  /**
-   * Adds an image to the view: one entry for its owner, and one for each group of accounts that
-   * have a share and get identical data about it.
+  /** Adds an image to the view, with entries for its owner and for the accounts that it is shared with. Those accounts are grouped into one entry if they see the same metadata.
    */
   private void addImage(
       ClusterState state,

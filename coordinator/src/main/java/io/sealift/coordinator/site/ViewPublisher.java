@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Every coordinator computes them, to tell users which sites are behind. Only the owner of the
  * engine sends: a standby's state may be in the middle of a transaction.
  *
- * <p>It does not wait for Kafka's answers. If a message is lost, the site reports another view, and
- * gets all pages again. Confined to one thread.
+ * <p>Sending does not wait for Kafka's acknowledgement. If a message is lost, the site reports an outdated view, and all pages are sent again. Confined to one thread.
  */
 public final class ViewPublisher {
 
@@ -39,9 +38,7 @@ public final class ViewPublisher {
     <T> T read(Function<ClusterState, T> question);
   }
 
-  /**
-   * Sends view messages to a region, preserving their order. {@code send} returns false on an
-   * immediate failure, after which the caller should skip its remaining messages.
+  /** Sends view messages to a region in order. {@code send} returns false if it fails immediately; the caller should then skip the remaining messages.
    */
   public interface Sender {
     boolean send(RegionId region, ViewMessage message);

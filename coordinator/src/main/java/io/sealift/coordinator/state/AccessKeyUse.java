@@ -11,7 +11,7 @@ import java.util.Optional;
 public record AccessKeyUse(String accessKeyId, Instant at) implements Entity {
   public static final String KIND = "access-key-use/";
 
-  /** The journal gets at most one use of a key in this time. */
+  /** The minimum interval between two journal updates of an access key's last-use time. */
   public static final Duration PRECISION = Duration.ofHours(1);
 
   public static Optional<Instant> last(EntityLookup state, String accessKeyId) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /**
  * Restricts an access key to a part of its account's rights.
  *
- * @param regions where it reads and imports; empty for all regions
+ * @param regions the regions in which the key may read and import; empty for all regions
  * @param images names of the account, as {@code web}, or shared ones, as {@code ACCOUNT/web}; empty
  *     for all names
  */

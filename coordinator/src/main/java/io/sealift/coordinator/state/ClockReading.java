@@ -68,9 +68,7 @@ public record ClockReading(
         : new ClockReading(engineTime, now, expected, doubted.toSeconds());
   }
 
-  /**
-   * Returns {@code now}, clamped to the range from the last trusted time in the journal to two
-   * {@link #INTERVAL}s later, so that a jump of the wall clock has little effect.
+  /** Returns {@code now}, clamped to limit the effect of clock jumps. The result is no earlier than the journal's last trusted time, and at most two {@link #INTERVAL}s after it.
    */
   public static Instant confirmed(EntityLookup state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param subject the id of the created or changed object, if the command was accepted
  * @param refusal the reason, if the command was refused
- * @param importAnswer the decision about an import, which an id alone does not tell
+ * @param importAnswer the detailed result, if the command was an import
  */
 @JsonTypeName("outcome")
 public record CommandOutcome(

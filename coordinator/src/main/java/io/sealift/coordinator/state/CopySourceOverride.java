@@ -7,11 +7,9 @@ import io.sealift.model.SnapshotId;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The region that a target reads in place of its job's source: its hub, or the replacement of a
- * faulty source.
+/** Redirects a target to copy from a region other than its job's source: either a hub, or a fallback for a faulty source.
  *
- * @param copy the copy that the target reads there; empty while it waits for the hub
+ * @param copy the snapshots to read in that region; empty until the hub has the image
  */
 public record CopySourceOverride(RegionId via, Optional<HubCopy> copy) {
   /**

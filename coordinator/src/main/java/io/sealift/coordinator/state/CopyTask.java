@@ -19,8 +19,7 @@ import java.util.Optional;
  *
  * @param jobId the id of the job or operation
  * @param dispatch how many times the task was published
- * @param failures failed attempts since the last attempt that got further than all attempts before
- *     it
+ * @param failures the number of failed attempts since {@code furthest} last increased
  * @param furthest the most plain bytes that a failed attempt has finished
  * @param phase whether the task is published, or waits to be published again
  * @param phaseSince when the task was published. For a parked task, it is not published again
@@ -92,9 +91,7 @@ public record CopyTask(
     return parked(notBefore).withOutage(Optional.of(by));
   }
 
-  /**
-   * Returns the task after one more failed attempt. An attempt that got further than all before it
-   * shows that the work can be done. Earlier failures are then no longer counted.
+  /** Returns a copy that counts one more failed attempt. If this attempt made more progress than any earlier one, the earlier failures are no longer counted.
    *
    * @param bytesDone how many plain bytes the attempt had finished
    */
@@ -123,10 +120,10 @@ public record CopyTask(
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
   public sealed interface Work {}
 
-  /** Check a target before copying: key, permissions, space and source. */
+  /** A task that runs the checks before a copy: key, permissions, space and source. */
   public record Prepare() implements Work {}
 
-  /** Copy one segment of a target's snapshot. */
+  /** A task that copies one segment of a target's snapshot. */
   public record Segment(SnapshotId snapshotId, int segment) implements Work, Comparable<Segment> {
     @Override
     public int compareTo(Segment other) {
@@ -135,21 +132,20 @@ public record CopyTask(
     }
   }
 
-  /** Write the manifests of a target. */
+  /** A task that writes the manifests of a target. */
   public record Commit() implements Work {}
 
-  /** Delete snapshots from the region's store. */
+  /** A task that deletes snapshots from the region's store. */
   public record Delete(List<SnapshotId> snapshots) implements Work {
     public Delete {
       snapshots = List.copyOf(snapshots);
     }
   }
 
-  /** Carry out the {@link Operation} with the same id. */
+  /** A task that runs the {@link Operation} with the same id. */
   public record Operate() implements Work {}
 
-  /**
-   * Check parts of snapshots for damage.
+  /** A task that checks parts of snapshots for damage.
    *
    * @param maxBytesPerSecond empty for no limit
    * @param reached the scrub's progress after this task; empty if the task is no part of a scrub

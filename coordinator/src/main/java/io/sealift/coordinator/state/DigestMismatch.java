@@ -21,7 +21,7 @@ public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant s
    * The party that reported a digest mismatch: a region that was copying for the account, or a
    * client with one of the account's access keys.
    *
-   * @param name as messages show it: {@code region south}
+   * @param name the display name for messages, such as {@code region south}
    */
   public record Reporter(AccountId account, String name) {
     public static Reporter ofRegion(AccountId account, RegionId region) {
@@ -54,9 +54,7 @@ public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant s
     return reporter.key(snapshotId);
   }
 
-  /**
-   * Whether a digest mismatch was reported for any disk of the image on behalf of the image's own
-   * account.
+  /** Whether the image's owner has reported a digest mismatch for any of its disks, through a client or a copy job.
    */
   public static boolean isReportedByOwner(EntityLookup state, Image image) {
     return image.snapshots().stream()

@@ -21,7 +21,7 @@ public abstract class EntityLookup {
   private final EntityTable entities = new EntityTable();
   private NavigableSet<RegionId> regions = Collections.emptyNavigableSet();
 
-  /** Replaces the entity with this key, or removes it for null. Returns the earlier entity. */
+  /** Stores the entity under the key, or removes the entry if {@code entity} is null. Returns the previous entity, or null. */
   protected final @Nullable Entity put(String key, @Nullable Entity entity) {
     @Nullable Entity before = entities.put(key, entity);
     if (key.startsWith(Region.KIND)) {
@@ -46,7 +46,7 @@ public abstract class EntityLookup {
     return Optional.ofNullable(entities.get(key));
   }
 
-  /** Returns the entity with this key or empty if its type differs. */
+  /** Returns the entity with this key, or empty if it is absent or has another type. */
   public <E extends Entity> Optional<E> find(Class<E> type, String key) {
     return find(key).filter(type::isInstance).map(type::cast);
   }

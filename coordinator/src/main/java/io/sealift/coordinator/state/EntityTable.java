@@ -24,7 +24,7 @@ final class EntityTable {
     return kinds.computeIfAbsent(kind(key), unused -> new HashMap<>());
   }
 
-  /** Replaces an entity, or removes it for null. Returns the earlier one. */
+  /** Stores the entity under the key, or removes the entry if {@code entity} is null. Returns the previous entity, or null. */
   @Nullable Entity put(String key, @Nullable Entity entity) {
     return entity == null ? tableOf(key).remove(key) : tableOf(key).put(key, entity);
   }

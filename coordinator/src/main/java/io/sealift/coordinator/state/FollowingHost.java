@@ -66,10 +66,7 @@ public record FollowingHost(
     return StrictJson.bytes(report).length;
   }
 
-  /**
-   * Returns the time against which the age of the host's report is measured: the moment that its
-   * site went offline, or else the engine's last clock reading. The result is in {@code
-   * EngineTime}.
+  /** Returns the reference time for computing the age of this host's report, in {@code EngineTime}. If the host's site is offline, this is when it went offline. Otherwise it is the engine's last clock reading.
    */
   public Instant knownUntil(EntityLookup state) {
     return RegionAbsence.of(state, report.region())

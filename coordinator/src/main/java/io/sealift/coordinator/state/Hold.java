@@ -10,12 +10,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 
-/**
- * Keeps an image from deletion, because a linked disk of a VM reads it. Only the image's owner has
- * holds.
+/** Protects an image from deletion while a VM's linked disk depends on it. Only the image's owner can place a hold.
  *
- * @param host with {@code path}, the place of the disk's file as the client named it
- * @param accessKeys the key that added the hold, and its successors
+ * @param host the machine that stores the linked disk at {@code path}, as reported by the client
+ * @param accessKeys the access key that added the hold, and any keys that have replaced that key
  */
 @RecordBuilder
 public record Hold(

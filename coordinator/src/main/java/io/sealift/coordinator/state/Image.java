@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * An image in one region: one snapshot for each disk, the system disk first.
  *
- * @param status of its own data; {@link ImageStatusResolver} adds the effects of its region and key
+ * @param status the status of the image's own data; {@link ImageStatusResolver} adds the effects of its region and key
  * @param jobId the job that created the image
  */
 @RecordBuilder
@@ -68,7 +68,7 @@ public record Image(
     return !keyReference.equals(KeyReference.DEFAULT);
   }
 
-  /** Whether the image was complete once. It may be damaged or lost now. */
+  /** Whether the image was created successfully, even if it has been damaged or lost since. */
   public boolean isFinished() {
     return status == ImageStatus.AVAILABLE
         || status == ImageStatus.DAMAGED
@@ -92,7 +92,7 @@ public record Image(
         .withSource(Optional.empty());
   }
 
-  /** Whether the image's job has not ended. */
+  /** Whether the job that creates this image is still in progress. */
   public boolean isBeingCreated() {
     return status == ImageStatus.WAITING || status == ImageStatus.CREATING;
   }

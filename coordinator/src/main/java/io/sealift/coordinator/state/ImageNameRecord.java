@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * builds. A name with one version usually has no record. The record is never removed, so that no
  * version number is reused, and no withdrawn build is imported again.
  *
- * @param deletedUpTo the highest number that was deleted while it was the newest; 0 if there is
+ * @param deletedUpTo the high-water mark of version numbers, recorded when the newest version is deleted; 0 if there is
  *     none
- * @param withdrawn in the order of their withdrawal, also if their versions are deleted
+ * @param withdrawn the withdrawn builds in order of withdrawal, including those of deleted versions
  * @param decided the counter of releases and withdrawals; absent while only the first version has
  *     been released
  */
@@ -29,18 +29,14 @@ public record ImageNameRecord(
     implements Entity {
   public static final String KIND = "name/";
 
-  /**
-   * The most withdrawn builds, so that the record fits easily into a Kafka message. The oldest
-   * withdrawals are forgotten.
+  /** The maximum number of withdrawn builds to remember, so that the record fits into a Kafka message. The oldest are dropped first.
    */
   public static final int MAX_WITHDRAWN = 500;
 
   /** The number and build of a withdrawn version. It is kept after the version's deletion. */
   public record WithdrawnBuild(int number, Build build) {}
 
-  /**
-   * Counts a name's release decisions, so that hosts can tell a new one from the replay of an old
-   * one. See {@link VersionWithdrawalHistory}.
+  /** Counts the releases and withdrawals of an image name, so that hosts can detect a replayed old decision. See {@link VersionWithdrawalHistory}.
    *
    * @param sequence grows with each release, and when a release is taken back
    */

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.ImageId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.Build;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * The optional attributes of an image: its deprecation status, operating system and hardware
  * features. This record may be absent, and is deleted with its image.
  */
+@JsonTypeName("image-profile")
 @RecordBuilder
 public record ImageProfile(ImageId imageId, Status status, Traits traits)
     implements Entity, ImageProfileBuilder.With {
@@ -59,7 +61,7 @@ public record ImageProfile(ImageId imageId, Status status, Traits traits)
     public static final List<String> BOOT_MODES = List.of("BIOS", "UEFI");
     public static final List<String> ARCHITECTURES = List.of("i386", "x86_64", "arm64");
 
-    /** The boot mode of an image that names none: an ARM machine boots with UEFI. */
+    /** Returns the default boot mode for an architecture: UEFI for ARM, otherwise empty. */
     public static Optional<String> defaultBootMode(Optional<String> architecture) {
       return architecture.filter("arm64"::equals).map(arm -> "UEFI");
     }

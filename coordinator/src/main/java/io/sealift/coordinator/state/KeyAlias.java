@@ -15,7 +15,7 @@ public record KeyAlias(RegionId region, AccountId account, String name, KeyId ke
     implements Entity {
   public static final String KIND = "key-alias/";
 
-  /** The command line and the console show names without this prefix. */
+  /** The prefix of every alias name. The command line and the console hide it. */
   public static final String PREFIX = "alias/";
 
   /** Maps the reserved key names to the two built-in keys that every region has. */

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.KeyId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param intervalText the rotation interval as a client wrote it, such as {@code 365d}. It is
  *     outdated if the key has another interval now
  */
+@JsonTypeName("key-profile")
 @RecordBuilder
 public record KeyProfile(
     KeyId keyId,

@@ -18,12 +18,10 @@ import java.util.stream.Stream;
 public record MissingStoreKeys(List<NeededKey> needed, List<KeyId> gone) {
   public static final MissingStoreKeys NONE = new MissingStoreKeys(List.of(), List.of());
 
-  /** The most keys in each list, because an agent could report keys that do not exist. */
+  /** Caps the size of each key list, because an agent could report any number of nonexistent keys. */
   private static final int MAX_KEYS = 1_000;
 
-  /**
-   * A missing key, with its highest version that a manifest refers to, and one example of a
-   * snapshot that needs it.
+  /** A missing encryption key. {@code version} is the highest key version that any manifest uses, and {@code snapshotId} is one of the affected snapshots.
    */
   public record NeededKey(KeyId keyId, int version, SnapshotId snapshotId) {}
 
@@ -32,7 +30,7 @@ public record MissingStoreKeys(List<NeededKey> needed, List<KeyId> gone) {
     gone = gone.stream().skip(Math.max(0, gone.size() - MAX_KEYS)).toList();
   }
 
-  /** Returns the entry for this key, if the store needs it. */
+  /** Returns the entry for this encryption key, or empty if the key is not listed as missing. */
   public Optional<NeededKey> find(KeyId key) {
     return needed.stream().filter(entry -> entry.keyId().equals(key)).findFirst();
   }

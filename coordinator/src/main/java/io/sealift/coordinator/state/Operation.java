@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Work of a region's agents for a user that is not a copy: changes to keys, verifications and
- * rebuilds.
+/** An asynchronous operation that a region's agents run: a key change, a verification or a rebuild. Copies are represented by {@link CopyJob} instead.
  *
  * @param operationId looks like a job id; no job and operation share an id
  * @param result one line for users, set on success
@@ -105,7 +103,7 @@ public record Operation(
   /**
    * Decrypt and check every block of an image.
    *
-   * @param startedAt when its turn came; empty while it waits in the queue
+   * @param startedAt when the verification started; empty while it waits in the queue
    */
   public record Verification(
       ImageId imageId, List<SnapshotId> snapshots, Optional<Instant> startedAt) implements Kind {
@@ -117,11 +115,10 @@ public record Operation(
   /**
    * Compare the catalogue of a region with its store and key ring, and correct it.
    *
-   * @param newer the snapshots that were finished while it runs. The agent's list may lack them
-   * @param automatic whether the engine started this rebuild because a key that an earlier rebuild
-   *     needed became usable
+   * @param newer the snapshots that were committed during the rebuild, and so may be missing from the agent's listing
+   * @param automatic whether the engine started this rebuild because a previously unusable key became usable
    * @param adopt the unsigned entries that the administrator adopts, and that were not found yet
-   * @param foundUnsigned whether it has skipped an entry that an administrator could adopt
+   * @param foundUnsigned whether the rebuild has skipped an unsigned entry that an administrator could adopt
    */
   @RecordBuilder
   public record Rebuild(
@@ -159,9 +156,7 @@ public record Operation(
     TELL
   }
 
-  /**
-   * Declares a region's key ring, or the keys and key versions that the ring lacks, permanently
-   * lost.
+  /** An operation that declares keys permanently lost: either a region's whole key ring, or only the keys and key versions that are missing from it.
    *
    * @param lines the lost keys and images, up to a limit
    */

@@ -91,10 +91,9 @@ public record RebuildTally(
     return withLines(more);
   }
 
-  /**
-   * The snapshots that the store does not have.
+  /** The snapshots that a rebuild found to be missing from the store.
    *
-   * @param unreported the first of these snapshots. The report lists them when the rebuild ends,
+   * @param unreported the ids of these snapshots, up to a limit. The report lists them when the rebuild ends,
    *     unless a repair has replaced them
    */
   public record LostSnapshots(int count, List<SnapshotId> unreported) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * last contact survives a coordinator's restart.
  *
  * @param since the start in {@code EngineTime}, which leaves out stops and jumps of the clock
- * @param lastContact the time of day; empty if the engine's owner has never heard the region
+ * @param lastContact the wall-clock time of the last contact; empty if the active coordinator has never heard from the region
  * @param notedSeconds the length of the absence when it last exceeded a rule's maximum wait
  * @param program the Sealift release of the agent that was heard last; empty if none was heard
  */
@@ -44,9 +44,7 @@ public record RegionAbsence(
     return KIND + region;
   }
 
-  /**
-   * Returns the length of the absence by the journal's records alone, so that the engine and all
-   * readers agree on it.
+  /** Returns how many seconds the region has been absent. Uses only journal records, not the local clock, so that the engine and all readers get the same result.
    */
   public long seconds(EntityLookup state) {
     Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);

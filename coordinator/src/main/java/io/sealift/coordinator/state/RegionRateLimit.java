@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The rate limit from a region's bandwidth calendar that was last sent to its agents.
  *
- * @param bytesPerSecond 0 for off, absent for no limit
+ * @param bytesPerSecond 0 if transfers are suspended, absent for no limit
  * @param agents how many agents share it
  */
 @JsonTypeName("region-rate")
@@ -29,9 +29,7 @@ public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, in
         .orElseGet(() -> new RegionRateLimit(region, Optional.empty(), 1));
   }
 
-  /**
-   * Returns the region's rate limit at this time, from its bandwidth calendar. The limit is divided
-   * among no more agents than there are concurrent segments.
+  /** Returns the rate limit that the region's bandwidth calendar sets at {@code now}. The rate is split among the agents; if fewer segments than agents can be active at once, it is split by the number of segments.
    */
   public static RegionRateLimit at(
       EntityLookup state, RegionId region, int agents, int dispatchedSegments, Instant now) {

@@ -15,20 +15,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Which regions must have the versions of a name, and how many versions stay.
+/** Specifies the regions to which the versions of an image name are copied, and how many versions are kept.
  *
  * @param allRegions whether it covers all regions, also those that are added later
- * @param targets the regions that it names
+ * @param targets the explicitly listed regions
  * @param optional the regions that a release does not wait for
  * @param keep how many released versions stay, 1 or more. Without it, nothing is deleted
- * @param keepIn the regions that keep another number
+ * @param keepIn per-region overrides of {@code keep}
  * @param maxWaitSeconds how long releases wait for an absent region; empty for no limit
  * @param graceSeconds the time from the expiry of a version to its deletion
  * @param manual whether a complete version waits until a user releases it
  * @param transfer how imports and copies send blocks; empty if the cluster's settings decide
- * @param trust one of these keys must have signed a version; empty if none must
- * @param excluded the regions that were taken out of a rule for all regions
+ * @param trust one of these keys must have signed a version; empty if no signature is required
+ * @param excluded the exceptions to {@code allRegions}
  */
 @RecordBuilder
 public record ReplicationRule(
@@ -68,7 +67,7 @@ public record ReplicationRule(
     keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
-  /** A region of the rule, and the key that encrypts the rule's future copies there. */
+  /** A target region of the replication rule, with the encryption key for new copies in that region. */
   public record Target(RegionId region, KeyReference keyReference) {}
 
   /**
@@ -85,7 +84,7 @@ public record ReplicationRule(
         : targets.stream().anyMatch(target -> target.region().equals(region));
   }
 
-  /** Returns the covered regions among those of the cluster, in order. */
+  /** Returns the regions in {@code ofCluster} that this rule covers, sorted by id. */
   public List<RegionId> regions(Set<RegionId> ofCluster) {
     return ofCluster.stream().filter(this::covers).sorted().toList();
   }

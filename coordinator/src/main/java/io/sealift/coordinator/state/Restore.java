@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * @param compared the regions that were compared with their stores and key rings since then
  * @param confirmed whether an administrator has confirmed the access keys and shares
  * @param highestVersion the highest version number of any image in the backup; 0 if there is none
- * @param loss one sentence for users, if the head office has noticed a loss by itself
- * @param witnesses the regions that have shown their {@link Revocations}; absent if none has
+ * @param loss one sentence for users, present if the head office has detected that journal records were lost
+ * @param witnesses the regions that have reported their {@link Revocations}; absent if none has
  */
 @RecordBuilder
 public record Restore(
@@ -42,7 +42,7 @@ public record Restore(
 
   /**
    * The minimum number of regions that must send their revocation lists before the lists count as
-   * complete. Three tolerate one region that has lost its data and one that lies.
+   * complete. A quorum of three tolerates one region with lost data plus one dishonest region.
    */
   private static final int QUORUM = 3;
 
@@ -50,7 +50,7 @@ public record Restore(
     compared = List.copyOf(compared);
   }
 
-  /** Creates a restore for which no region has shown its {@link Revocations} yet. */
+  /** Creates the record of a new restore, before any region has reported its {@link Revocations}. */
   public Restore(
       Instant at,
       List<RegionId> compared,
@@ -77,16 +77,13 @@ public record Restore(
     return of(state).filter(restore -> !restore.compared.contains(region)).isPresent();
   }
 
-  /**
-   * Whether a restore waits for its confirmation. Meanwhile no key is destroyed, and no rule
-   * releases or deletes a version.
+  /** Whether a restore is waiting for an administrator's confirmation. Until then, key destruction is paused, as are releases and deletions by replication rules.
    */
   public static boolean isUnconfirmed(EntityLookup state) {
     return of(state).filter(restore -> !restore.confirmed).isPresent();
   }
 
-  /**
-   * Returns the id of the operation that compares a region. It is the same for all coordinators.
+  /** Returns the id of the operation that compares the region's store with the journal after this restore. All coordinators derive the same id.
    */
   public CopyJobId comparisonOf(RegionId region) {
     String hash = Hashes.sha256Hex((at + "/" + region).getBytes(StandardCharsets.UTF_8));
@@ -116,7 +113,7 @@ public record Restore(
         && witnesses.orElse(List.of()).containsAll(regions);
   }
 
-  /** Returns how lost journal records were detected, while that loss is not confirmed yet. */
+  /** Returns a description of the detected loss of journal records. Empty if there was no loss, or if an administrator has confirmed the restore. */
   public static Optional<String> unconfirmedLoss(EntityLookup state) {
     return of(state).filter(restore -> !restore.confirmed).flatMap(Restore::loss);
   }

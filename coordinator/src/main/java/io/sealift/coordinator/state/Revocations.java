@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public record Revocations(Optional<ImageNameId> name, List<Entry> entries) implements Entity {
   public static final String KIND = "revocations/";
 
-  /** The most entries of each kind, because a site downloads the whole list at each change. */
+  /** The maximum number of entries of each kind. It is small because sites download the whole list after every change. */
   public static final int MOST = 64;
 
   /** The type of the revoked object. */
@@ -37,9 +37,9 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
   /**
    * The most recent revocation or reinstatement of one access key, share or build.
    *
-   * @param id of the access key or the share, or a hash of the build
-   * @param build with the number of its version; only for {@link Kind#BUILD}
-   * @param revoked false if a later decision has allowed it again
+   * @param id the id of the access key or share, or a hash of the build
+   * @param build the withdrawn build and its version number; only for {@link Kind#BUILD}
+   * @param revoked false if a later decision has lifted the revocation
    * @param recovery present if the journal had lost this revocation, and a site has brought it back
    */
   public record Entry(
@@ -54,8 +54,7 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
     }
   }
 
-  /**
-   * Records that a site's signed list has brought back a revocation which the journal had lost.
+  /** Records that a revocation was missing from the journal, and was recovered from a site's signed revocation list.
    *
    * @param subject the revoked object's name, as {@code confirm-restore} shows it
    * @param journal identifies the restored journal by its {@link JournalRevision#journal} timestamp
@@ -108,7 +107,7 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
     return new Revocations(name, all);
   }
 
-  /** Whether the list is so long that older entries may have dropped out. */
+  /** Whether the list has reached its size limit, so that older entries may have been evicted. */
   public boolean mayHaveDropped() {
     return entries.size() >= MOST;
   }
@@ -122,7 +121,7 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
     return StrictJson.text(new Revocations(name, shown));
   }
 
-  /** Parses the output of {@link #text}. Empty if this release cannot read it. */
+  /** Parses the output of {@link #text}. Empty if this Sealift release cannot read it. */
   public static Optional<Revocations> parse(String text) {
     try {
       return Optional.of(

@@ -4,10 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentReceipt;
 
-/**
- * A finished segment of a snapshot that is being created. Several attempts may have written it; the
- * receipt names the one file that counts. Removed once the snapshot's manifest is durable, which
- * then names the file.
+/** A finished segment of a snapshot that is being created. If several attempts wrote the segment, the receipt identifies the accepted file. This record is removed once the snapshot's manifest is durable and lists that file.
  *
  * @param transferredBytes how many bytes the region received for the segment; the rest came from an
  *     older version of the disk

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.SnapshotId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Optional;
  *
  * @param retentionDays how long the owner wants to keep the snapshot; empty means without limit
  */
+@JsonTypeName("snapshot-profile")
 @RecordBuilder
 public record SnapshotProfile(
     SnapshotId snapshotId,

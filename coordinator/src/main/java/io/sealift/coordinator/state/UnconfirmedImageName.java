@@ -5,13 +5,9 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/**
- * Marks a name after an automatic rebuild has added images to it, because their key became usable
- * again. The name's replication rule waits for an administrator's confirmation, because manifests
- * do not record which versions were pinned or withdrawn. Only this name waits, because any user can
- * enable a key and must not be able to stop other rules.
+/** Marks an image name as awaiting an administrator's confirmation. This happens when an encryption key becomes usable again, and an automatic rebuild recovers images of the name. The name's replication rule is paused, because manifests do not record pins or withdrawals. Other rules keep running, since any user can enable a key.
  *
- * @param since when the rebuild began that brought the first image back
+ * @param since the start time of the rebuild that recovered the first image
  */
 @JsonTypeName("held-name")
 public record UnconfirmedImageName(ImageNameId id, Instant since) implements Entity {
@@ -22,17 +18,13 @@ public record UnconfirmedImageName(ImageNameId id, Instant since) implements Ent
     return KIND + id;
   }
 
-  /**
-   * Whether the name's replication rule must not release or delete versions, because an
-   * administrator has yet to confirm a restore, or the images that a rebuild added to the name.
+  /** Whether automatic releases and deletions are paused for this image name. They are paused until an administrator confirms a restore, or confirms the images that a rebuild has recovered.
    */
   public static boolean isHeld(EntityLookup state, ImageNameId id) {
     return Restore.isUnconfirmed(state) || state.find(KIND + id).isPresent();
   }
 
-  /**
-   * Returns the time of the unconfirmed restore, or else of the oldest rebuild that added
-   * unconfirmed images. Empty if nothing awaits an administrator's confirmation.
+  /** Returns since when an administrator's confirmation has been pending, or empty if none is. This is the time of the restore or, without one, of the oldest rebuild that added unconfirmed images.
    */
   public static Optional<Instant> waitingSince(EntityLookup state) {
     return Restore.of(state)

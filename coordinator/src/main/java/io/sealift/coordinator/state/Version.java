@@ -21,10 +21,10 @@ import java.util.stream.Stream;
  * @param label free text of the user, such as a build number
  * @param importer empty if it was not imported, or is a copy from another account
  * @param pinned whether retention must keep it
- * @param expiredAt when retention stopped keeping it in each region, in {@code EngineTime}
+ * @param expiredAt when the version expired in each region, in {@code EngineTime}
  * @param copies the rule's last job for each region that lacks it
- * @param signatures checked when they were added; the oldest first
- * @param createdAt when its first image was begun; empty while that image exists
+ * @param signatures the verified publisher signatures, oldest first
+ * @param createdAt the creation time of the version's first image; set only once that image is deleted
  */
 @JsonTypeName("image-version")
 @RecordBuilder
@@ -74,9 +74,7 @@ public record Version(
     /** A newer version has overtaken this one before its release, or a rollback has skipped it. */
     SKIPPED,
     WITHDRAWN,
-    /**
-     * The version lacks a required signature. It is not copied or released, and expires no other
-     * version.
+    /** The version lacks a required signature. It is neither copied nor released, and does not cause older versions to expire.
      */
     UNSIGNED;
 
@@ -95,7 +93,7 @@ public record Version(
   /**
    * The access key that imported a version.
    *
-   * @param trusted false after the key was disabled without a successor, as a stolen key is
+   * @param trusted false if the key was disabled without a replacement, which suggests that it was stolen
    */
   public record Importer(String accessKeyId, boolean trusted) {}
 
@@ -138,9 +136,7 @@ public record Version(
     return withImporter(importer.map(key -> new Importer(key.accessKeyId(), trusted)));
   }
 
-  /**
-   * Pins or unpins the version. A pin ends retention's grace period, so that it starts again after
-   * the pin is removed.
+  /** Returns a pinned or unpinned copy. Pinning resets the retention grace period, which starts anew after the version is unpinned.
    */
   public Version withPin(boolean other) {
     return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);

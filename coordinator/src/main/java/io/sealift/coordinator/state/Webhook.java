@@ -50,11 +50,7 @@ public record Webhook(
     return List.copyOf(state.all(Webhook.class, KIND));
   }
 
-  /**
-   * Returns the webhooks that this coordinator must notify. Only the last owner of the engine
-   * notifies, and it continues while Kafka is down. After a restore it waits for the confirmation,
-   * because a backup may hold URLs that were removed later. It does not wait after a detected loss
-   * of journal records, because that loss is unexpected, and the URLs were in use until then.
+  /** Returns the webhooks that this coordinator must notify. Only the most recent owner of the engine sends notifications, even while Kafka is down. <p>After a restore from a backup, notifications are paused until an administrator confirms the restore, because the backup may contain URLs that were removed since. They are not paused after an unexpected loss of journal records.
    */
   public static List<Webhook> servedBy(EntityLookup state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
@@ -80,7 +76,7 @@ public record Webhook(
     return KIND + webhookId;
   }
 
-  /** Adds the events that are not pending yet, and removes those that are done. */
+  /** Returns a copy with {@code added} appended to the pending events, skipping duplicates, and with {@code done} removed. */
   public Webhook queue(List<Event> added, List<Event> done) {
     var all = Stream.concat(pending.stream(), added.stream()).distinct();
     List<Event> open = all.filter(event -> !done.contains(event)).toList();

@@ -33,7 +33,7 @@ public final class AttemptContext implements StopSignal {
       TicketVerifier tickets,
       Reporter reporter,
       BooleanSupplier stopping) {
-    /** Returns the same dependencies, with reports that belong to this trace. */
+    /** Returns a copy of these dependencies that attaches its reports to the given trace. */
     public Dependencies in(TraceParent trace) {
       return new Dependencies(agentId, directives, tickets, reporter.in(trace), stopping);
     }
@@ -200,10 +200,7 @@ public final class AttemptContext implements StopSignal {
     isUploading = isNow;
   }
 
-  /**
-   * Returns the failure code to report if this attempt hangs: {@code STORE_UNAVAILABLE} during an
-   * upload to the store, or else {@code STALLED}, which makes the next attempt copy without the
-   * older version.
+  /** Returns the failure code to report if this attempt hangs: {@code STORE_UNAVAILABLE} during an upload to the store, otherwise {@code STALLED}. After {@code STALLED}, the next attempt makes a full copy instead of reusing an older version.
    */
   FailureCode hangCode() {
     return isUploading ? FailureCode.STORE_UNAVAILABLE : FailureCode.STALLED;

@@ -7,30 +7,21 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Decides how many connections all pulls from one region use together.
+/** Scales the total number of connections that are used to download from one source region.
  *
  * <p>A connection sends one window of bytes per round trip, and each lost packet makes its window
- * smaller. So a link with high latency needs several connections. It gets one more than its
- * measured rate needs. If the link becomes faster by that, it gets another one. Takes the time as a
- * parameter. Safe for use by many threads.
+ * smaller. So a link with high latency needs several connections. The scaler allows one connection more than the measured rate needs, and keeps adding connections while the rate rises. Callers pass in the current time. Safe for use by many threads.
  */
 public final class LinkConnectionScaler {
-  /**
-   * The maximum number of connections to one source region. Only the first connection of each
-   * attempt may exceed it.
+  /** The maximum number of connections to one source region. An attempt may always open its first connection, even beyond this limit.
    */
   public static final int MAX = 32;
 
-  /**
-   * The smallest window that a connection should have. TCP starts with 10 packets, which is a
-   * little less.
+  /** The minimum TCP window to aim for on each connection. It is slightly above TCP's initial window of 10 packets.
    */
   private static final int WINDOW_BYTES = 16 << 10;
 
-  /**
-   * The round-trip time from which a link needs several connections. With a shorter round trip, one
-   * connection is as fast as the attempt that reads it.
+  /** The round-trip time above which a link needs several connections. On faster links, one connection delivers data as fast as an attempt can process it.
    */
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -123,7 +114,7 @@ public final class LinkConnectionScaler {
    * Records that {@code count} bytes arrived at the time {@code nanos}, and updates the number of
    * connections that the link needs.
    *
-   * @param tripNanos the round trip of their connection
+   * @param tripNanos the round-trip time of the connection that delivered the bytes
    */
   public synchronized void arrived(long count, long tripNanos, long nanos) {
     bytes += count;

@@ -17,9 +17,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The attempts that an agent is running, and those that hang. An attempt hangs if it no longer
- * calls {@link AttemptContext#check}. Slow work and waits for a rate limit or a slot do call it.
+/** Tracks an agent's running attempts, and detects hung ones. An attempt is hung if it stops calling {@link AttemptContext#check}. Attempts that are merely slow, throttled or waiting for a slot keep calling that method.
  *
  * <p>Java cannot end a thread that waits for a dead disk. So such an attempt is only given up: the
  * engine publishes its task again, and its slots are free. Safe for use by many threads.
@@ -30,9 +28,7 @@ public final class RunningAttempts {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(RunningAttempts.class);
 
-  /**
-   * The most hung attempts per task. One retry is useful: the first attempt may hang while it reads
-   * the delta base, which the second one does not use.
+  /** The maximum number of hung attempts per task. It allows one retry, because the first attempt may have hung while reading the delta base, which a retry does not use.
    */
   private static final int MOST_STUCK_AT_TASK = 2;
 
@@ -81,7 +77,7 @@ public final class RunningAttempts {
     attempts.remove(attempt);
   }
 
-  /** Returns one message that names all attempts that do not hang. Empty if there are none. */
+  /** Returns a progress message for all running attempts, excluding hung ones. Empty if there is no attempt to report. */
   public Optional<AttemptsRunning> message(AgentId agentId, RegionId region) {
     AttemptsRunning message =
         new AttemptsRunning(
@@ -89,9 +85,7 @@ public final class RunningAttempts {
     return message.attempts().isEmpty() ? Optional.empty() : Optional.of(message);
   }
 
-  /**
-   * Gives up the attempts that have hung for {@code limit}. Counts calls instead of reading a
-   * clock, because no attempt is at fault when the whole process was suspended.
+  /** Abandons attempts that have been inactive for {@code limit}. Each call counts as one {@link #WATCH_INTERVAL}. No clock is used, so suspending the process does not make attempts look hung.
    */
   public void watch(Duration limit) {
     for (Attempt attempt : running().toList()) {
@@ -124,12 +118,12 @@ public final class RunningAttempts {
     return stuck().filter(attempt -> attempt.context.head().taskId().equals(task)).count();
   }
 
-  /** Whether an attempt at this task still hangs. */
+  /** Whether an earlier attempt to run this task is still hung. */
   public boolean hangsAt(TaskId task) {
     return stuckAt(task) > 0;
   }
 
-  /** Whether an attempt that reads this older version still hangs. */
+  /** Whether any hung attempt uses this snapshot as its delta base. */
   public boolean hangsIn(SnapshotId base) {
     return stuck()
         .filter(attempt -> attempt.context.hangCode() == FailureCode.STALLED)

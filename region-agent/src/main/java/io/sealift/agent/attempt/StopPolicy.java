@@ -2,7 +2,7 @@ package io.sealift.agent.attempt;
 
 /** Decides which directives end an attempt. If the agent itself stops, every attempt ends. */
 public enum StopPolicy {
-  /** A cancel or a pause ends the attempt, because it moves the target's data. */
+  /** Both cancelling and pausing the target end the attempt. For attempts that transfer data. */
   CANCEL_OR_PAUSE,
   /**
    * Cancelling the target ends the attempt, but pausing does not. For attempts that have no data

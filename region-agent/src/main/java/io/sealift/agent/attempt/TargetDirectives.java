@@ -36,7 +36,7 @@ public final class TargetDirectives {
   }
 
   /**
-   * Applies the newest directives for a job. Running attempts follow within a tenth of a second.
+   * Applies the newest directives for a job. They take effect in running attempts within 100 ms.
    */
   public void apply(JobDirectives newest) {
     unusable.remove(newest.key());
@@ -63,17 +63,13 @@ public final class TargetDirectives {
     }
   }
 
-  /**
-   * Records that the directive with this Kafka record key can only be read by a newer release. The
-   * affected copies then stop, because the directive may be a cancel or a rate limit.
+  /** Blocks the copies that an unreadable directive applies to, because it may be a cancellation or a rate limit. Called when the directive with this Kafka record key needs a newer Sealift release.
    */
   public void hold(String key, NewerReleaseException why) {
     unusable.put(key, String.valueOf(why.getMessage()));
   }
 
-  /**
-   * Unblocks the copies that an unreadable directive with this Kafka record key has stopped. Called
-   * when the directive is removed.
+  /** Unblocks the copies that were stopped by {@link #hold}. Called when the unreadable directive with this Kafka record key is removed.
    */
   public void release(String key) {
     unusable.remove(key);
@@ -90,10 +86,9 @@ public final class TargetDirectives {
         : "for the directive about its store, region %s %s".formatted(region, needs);
   }
 
-  /**
-   * Stops a copy while the directive of its job or its region cannot be followed.
+  /** Checks that this agent can read the directives for the job and for its region.
    *
-   * @throws FailureException with {@code NEEDS_UPGRADE} if that directive needs a newer release
+   * @throws FailureException with {@code NEEDS_UPGRADE} if one of them needs a newer Sealift release
    */
   public void requireUnderstood(CopyJobId job) throws FailureException {
     @Nullable String needs = unusable.getOrDefault(job.value(), unusable.get(regionKey));
@@ -143,8 +138,7 @@ public final class TargetDirectives {
     return directives.getOrDefault(job, TargetDirective.RUN);
   }
 
-  /**
-   * Limits all transfers for the job's target in this region, taken together, to the target's rate.
+  /** Returns the rate limiter that this agent's transfers for the job share.
    */
   public RateLimiter rateLimiter(CopyJobId job) {
     return rateLimiters.computeIfAbsent(job, id -> new RateLimiter(of(id).maxBytesPerSecond()));

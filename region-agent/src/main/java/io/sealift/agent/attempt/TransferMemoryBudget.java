@@ -10,7 +10,7 @@ import io.sealift.protocol.message.AgentMessage;
  * @param wantedSlots the number of slots in the settings
  */
 public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
-  /** The size of a usual block. */
+  /** The default block size: 512 KiB. */
   public static final int BLOCK_BYTES = 512 << 10;
 
   /**
@@ -20,9 +20,7 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
    */
   static final int ATTEMPT_BYTES = 10 * BLOCK_BYTES;
 
-  /**
-   * The heap that one connection needs to buffer a patch window. It is an average, because few
-   * windows have the maximum size or are being decrypted.
+  /** The average heap, in bytes, that one connection needs to buffer a patch window. The peak is higher, but few connections reach it at the same time.
    */
   static final int CONNECTION_BYTES = 4 * BLOCK_BYTES;
 
@@ -32,15 +30,13 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
    */
   static final int USER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
 
-  /**
-   * How many attempts may run in addition to the slots: the rate-limited attempts, and one attempt
-   * that is prefetched or uses a high-latency link.
+  /** The number of attempts that may run without occupying a slot. It covers the rate-limited attempts, plus one for prefetching or for a high-latency link.
    */
   private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
 
   private static final int MAX_USER_TRANSFERS = 48;
 
-  /** Divides the heap of this process. */
+  /** Returns a budget based on this JVM's maximum heap size. */
   public static TransferMemoryBudget ofProcess(int wantedSlots) {
     return new TransferMemoryBudget(Runtime.getRuntime().maxMemory(), wantedSlots);
   }
@@ -50,7 +46,7 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
     return heapBytes / 4;
   }
 
-  /** Bytes of heap for relaying a bucket's files to other agents. */
+  /** Bytes of heap for relaying files from an S3 store to other agents. */
   public long relays() {
     return heapBytes * 3 / 32;
   }
@@ -60,7 +56,7 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
     return heapBytes * 3 / 16;
   }
 
-  /** Bytes of heap for the page indexes of the older versions that patches are made against. */
+  /** Bytes of heap for indexing the pages of base versions while creating patches. */
   public long pageIndexes() {
     return heapBytes * 3 / 16;
   }
@@ -70,7 +66,7 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
     return heapBytes * 5 / 32;
   }
 
-  /** The number of transfers of users that may run at once. */
+  /** Returns the maximum number of concurrent user uploads and downloads. */
   public int userTransfers() {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, users() / USER_BYTES));
   }

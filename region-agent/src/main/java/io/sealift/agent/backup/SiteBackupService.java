@@ -28,13 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the state of the site's backups, and answers the coordinator's messages about them. It
- * remembers nothing about earlier backups, so a restored head office simply asks again. Has a
- * thread; any thread may call {@link #onMessage}.
+ * remembers nothing about earlier backups, so a restored head office simply asks again. Runs on its own thread; any thread may call {@link #onMessage}.
  */
 public final class SiteBackupService implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  /** An unchanged report is repeated after this many checks. */
+  /** The number of periodic checks after which the backup status is reported again, even if unchanged. */
   private static final int QUIET_CHECKS = 30;
 
   private final QualifiedAgentId agent;
@@ -56,9 +55,7 @@ public final class SiteBackupService implements AutoCloseable {
   private @Nullable BackupsChecked reported;
   private long checks;
 
-  /**
-   * Creates the service without starting it. The clock {@code certain} decides when old backups are
-   * deleted, so it must never be ahead.
+  /** Creates the service without starting it. The {@code certain} clock is used to expire old backups, so it must never run ahead of the real time.
    */
   public SiteBackupService(
       QualifiedAgentId agent,

@@ -22,9 +22,7 @@ public final class ClientCertificates {
 
   private ClientCertificates() {}
 
-  /**
-   * Creates an agent's certificate, which it also shows as a server and never stores. Other agents
-   * know its SHA-256 from the registration, so its issuer and its names do not matter.
+  /** Creates the in-memory TLS certificate that an agent uses as both client and server. Other agents pin its SHA-256 hash from the agent's registration, so its issuer and names do not matter.
    */
   public static TlsCertificate create(AgentId agentId, Clock clock) {
     return CertificateAuthority.selfSigned(agentId.value(), clock.instant(), VALID);

@@ -27,7 +27,7 @@ public final class DiagnosisSender {
   private static final Duration LOOK = Duration.ofMinutes(1);
   private static final int UNASKED_LOG_CHARACTERS = 4_000;
 
-  /** The estimated traffic of one network check, in bytes, which its handshakes cause. */
+  /** The estimated number of bytes that the handshakes of one network check transfer. */
   private static final int NETWORK_BYTES = 24 << 10;
 
   /** The agent that is diagnosed. */
@@ -95,7 +95,7 @@ public final class DiagnosisSender {
       reportedFailures = Optional.empty();
       cause = pay(unasked, NETWORK_BYTES, steady) ? findCause() : Optional.empty();
     }
-    // Record an outage only if it has a cause or lasts: a short one may just be a busy broker.
+    // Ignore a short outage without a known cause, because the broker may just have been busy.
     if (cutOffSince.isPresent()) {
       Instant since = cutOffSince.get();
       if (cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now())) {

@@ -45,7 +45,7 @@ public record CipherSelfTest(String engineName, double bytesPerSecond) {
 
   /**
    * Warms up the cipher with many small messages, because a few large ones do not trigger JIT
-   * compilation. Ends when whole blocks are fast, or after 5 s.
+   * compilation. Stops once full-size blocks are processed quickly, or after 5 s.
    */
   private static void warmUp(TestRun rounds) {
     long start = System.nanoTime();

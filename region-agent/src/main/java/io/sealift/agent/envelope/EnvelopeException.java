@@ -4,9 +4,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.release.NewerReleaseException;
 
-/**
- * Sealed bytes that are malformed or were altered, or that need a newer release. Another copy of
- * them may still be good. The message must not quote sealed bytes.
+/** Thrown when encrypted data is malformed, was altered, or needs a newer Sealift release. Another copy of the data may still be intact. The exception message must not include the data.
  */
 public class EnvelopeException extends FailureException {
   public EnvelopeException(String message) {

@@ -60,7 +60,7 @@ public record Manifest(
     return segments.stream().mapToLong(SegmentReceipt::storedBytes).sum();
   }
 
-  /** Number of bytes that hold data. All others are zero. */
+  /** Returns the total size, in plain bytes, of the blocks that hold data. The rest of the disk is zeros. */
   public long plainBytes() {
     return segments.stream().mapToLong(SegmentReceipt::plainBytes).sum();
   }
@@ -78,7 +78,7 @@ public record Manifest(
   }
 
   /**
-   * Decrypts the hashes of the segments. The caller must still compare their digest.
+   * Decrypts the hashes of the segments. The caller must still verify them against the disk digest.
    *
    * @throws EnvelopeException if the hashes were sealed under another key, are malformed, or do not
    *     match the manifest's segments

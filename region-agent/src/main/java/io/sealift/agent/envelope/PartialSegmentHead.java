@@ -69,9 +69,7 @@ public final class PartialSegmentHead implements AutoCloseable {
     }
   }
 
-  /**
-   * The bytes that had crossed the link for this segment. It is 0 for a finished file, which does
-   * not record it.
+  /** Returns how many bytes the interrupted attempt had downloaded for this segment. Returns 0 for a finished file, which does not store this count.
    */
   public long receivedBytes() {
     return receivedBytes;
@@ -82,9 +80,7 @@ public final class PartialSegmentHead implements AutoCloseable {
     return ByteBuffer.wrap(table).getInt(block * SegmentFormat.ENTRY_LENGTH);
   }
 
-  /**
-   * Decrypts a frame, from the start of one array to the start of another. Returns false if the
-   * ciphertext fails authentication.
+  /** Decrypts a block's frame from {@code ciphertext} into {@code frame}, using both arrays from offset 0. Returns false if authentication fails.
    */
   public boolean open(int block, byte[] ciphertext, byte[] frame) {
     int from = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;

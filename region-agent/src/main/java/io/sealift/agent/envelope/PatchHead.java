@@ -29,9 +29,9 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.WindowLocation> units
   private static final int ENTRY_LENGTH = BlockHash.LENGTH + Integer.BYTES;
   private static final int CONTINUES = -1;
 
-  /** The blocks that a patch window builds, and the range of its sealed bytes in the patch file. */
+  /** The location of a patch window: the disk blocks that it reconstructs, and its byte range in the patch file. */
   public record WindowLocation(BlockSet blocks, ByteRange range) {
-    /** Returns the location of a patch window with this many bytes before sealing. */
+    /** Returns the location of a patch window that starts at {@code offset}. {@code unitBytes} is the window's size before encryption. */
     public static WindowLocation at(long offset, BlockSet blocks, int unitBytes) {
       return new WindowLocation(
           blocks, new ByteRange(offset, offset + unitBytes + SegmentFormat.TAG_LENGTH));
@@ -91,8 +91,7 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.WindowLocation> units
     return table.array();
   }
 
-  /**
-   * Reads a table. Refuses patch windows that are longer than their limit, or than their blocks.
+  /** Parses the decrypted table of a patch file. Rejects a patch window that exceeds the size limit, or is larger than the blocks that it encodes.
    */
   static PatchHead of(SnapshotGeometry geometry, int segment, byte[] table)
       throws EnvelopeException {

@@ -27,14 +27,11 @@ public final class PatchKey implements AutoCloseable {
   private final byte[] salt;
   private final AeadCipher cipher;
 
-  /**
-   * The secrets from which the keys of one patch's files are derived. The data key stays open, and
-   * belongs to the caller.
+  /** The secrets for deriving the keys of a patch's files. The caller owns the data key, and must close it.
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   public record KeyMaterial(DataKey newer, SealContext content, byte[] olderSecret) {
-    /**
-     * Returns the key for a new file. It must seal each patch window, and the table, at most once.
+    /** Generates a key for a new patch file. To avoid nonce reuse, the caller must seal each patch window and the table at most once with this key.
      */
     public PatchKey generate(int segment) {
       return new PatchKey(this, segment, Salts.generate());
@@ -73,8 +70,7 @@ public final class PatchKey implements AutoCloseable {
     return seal(UNIT, unit.blocks().numbers()[0], unit.bytes());
   }
 
-  /**
-   * Opens the first {@link PatchHead#length} bytes of the file.
+  /** Decrypts the table in the first {@link PatchHead#length} bytes of a patch file.
    *
    * @throws EnvelopeException if the table is malformed, was altered, or is for another delta base
    */

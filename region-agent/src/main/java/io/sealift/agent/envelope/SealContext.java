@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
  * shortened, lengthened or divided differently.
  */
 public record SealContext(DataKeyId sealId, SnapshotGeometry geometry) {
-  /** Length of {@link #encodeGeometry} in bytes: size, block count and segment size, u64 each. */
+  /** The number of bytes that {@link #encodeGeometry} writes: disk size, block count and segment size, each as a u64. */
   static final int GEOMETRY_LENGTH = 24;
 
-  /** Length of {@link #encode} in bytes. */
+  /** The number of bytes that {@link #encode} writes. */
   static final int LENGTH = SegmentFormat.SEAL_ID_LENGTH + Integer.BYTES + GEOMETRY_LENGTH;
 
   /**

@@ -65,7 +65,7 @@ public final class SegmentHead {
     return hashes;
   }
 
-  /** Position of the block's frame in the file. For a zero block, that of the next frame. */
+  /** Returns the file offset of the block's frame. An all-zero block has no frame, so the next frame's offset is returned. */
   public long offset(int block) {
     return offsets[block];
   }

@@ -47,9 +47,7 @@ public final class SegmentOpener implements AutoCloseable {
     return head;
   }
 
-  /**
-   * Decrypts the frame of a block that holds data, from the start of one array to the start of
-   * another one. Returns its length.
+  /** Decrypts the frame of a non-zero block from {@code ciphertext} into {@code frame}, and returns the frame's length. Both arrays are used from offset 0.
    *
    * @throws TamperedBlockException if the ciphertext does not belong to the block; the output range
    *     then holds zeros

@@ -39,8 +39,7 @@ public final class SegmentSealer implements AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   public record HeadAndPadding(byte[] head, byte[] padding, SegmentReceipt receipt) {}
 
-  /**
-   * Prepares to seal exactly the blocks with these hashes. There must be at least one.
+  /** Creates a sealer for the blocks listed in {@code hashes}, which must not be empty.
    *
    * @param salt 32 new random bytes
    */
@@ -70,11 +69,10 @@ public final class SegmentSealer implements AutoCloseable {
     return SegmentFormat.headLength(geometry.blocksIn(segment));
   }
 
-  /**
-   * Encrypts the frame of a block, from the start of one array to the start of another one.
+  /** Encrypts one block's frame from {@code frame} into {@code ciphertext}. Both arrays are used from offset 0.
    *
-   * @param block index within the segment, which was not sealed before
-   * @param length of the frame, and of the ciphertext: 1 to the length of the block
+   * @param block the block's index within the segment; each block may be sealed only once
+   * @param length the length of both frame and ciphertext, between 1 and the block's length
    */
   public void seal(int block, byte[] frame, int length, byte[] ciphertext) {
     if (finished || !unsealed.get(block)) {

@@ -1,8 +1,6 @@
 package io.sealift.agent.envelope;
 
-/**
- * A block with ciphertext that was altered or belongs elsewhere. None of its plain bytes were
- * released.
+/** Thrown when a block fails authentication, because its ciphertext was altered or moved from another position. No plaintext is returned to the caller.
  */
 public final class TamperedBlockException extends EnvelopeException {
   public TamperedBlockException(int segment, int block) {

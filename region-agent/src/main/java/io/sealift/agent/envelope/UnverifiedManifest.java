@@ -23,7 +23,7 @@ public final class UnverifiedManifest {
   private static final byte[] NO_SALT = new byte[0];
 
   /**
-   * The fields that every release writes. They are enough to check the HMAC, so a reader can tell a
+   * The fields that every Sealift release writes. They are enough to check the HMAC, so a reader can tell a
    * newer manifest from a damaged one.
    */
   public record StableFields(

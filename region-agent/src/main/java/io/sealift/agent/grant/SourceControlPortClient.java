@@ -47,9 +47,7 @@ public final class SourceControlPortClient {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceControlPortClient.class);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
-  /**
-   * The timeout for a whole response. The manifest of a full disk of 2 TiB has 9 MiB, which take 75
-   * s at 1 Mbit/s.
+  /** The timeout for receiving a whole response. It allows for a 9 MiB manifest (a full 2 TiB disk) at 1 Mbit/s.
    */
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(75);
 
@@ -198,8 +196,7 @@ public final class SourceControlPortClient {
         try {
           return answer.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-          // The request has its own timeout. This short one only allows the stop signal to be
-          // checked.
+          // Keep waiting: this short timeout only lets the loop check the stop signal.
           LOGGER
               .atTrace()
               .addKeyValue("agentId", agent.agentId())

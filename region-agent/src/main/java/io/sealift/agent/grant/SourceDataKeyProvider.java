@@ -25,9 +25,7 @@ public record SourceDataKeyProvider(
     return cache.get(source, () -> request(source, ticket, trace, stop));
   }
 
-  /**
-   * Returns the key of a source snapshot by a new grant. Preflight uses this to test the grant
-   * itself.
+  /** Requests a source snapshot's data key from its region, bypassing the cache. Preflight uses this to check that the key can be obtained.
    *
    * @throws FailureException as {@link SourceControlPortClient#request} does, if no agent grants
    *     the key

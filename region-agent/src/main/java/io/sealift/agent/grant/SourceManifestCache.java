@@ -29,7 +29,7 @@ public final class SourceManifestCache {
   private final SourceAgentSelector agents;
   private final SourceControlPortClient client;
 
-  // Holds futures, so that an attempt can be stopped while it waits for another one's request.
+  // Caches futures, so that an attempt can be stopped while another thread fetches its manifest.
   private final AsyncCache<SnapshotId, VerifiedManifest> known =
       ManifestCache.limited(VerifiedManifest::manifest).buildAsync();
 
@@ -64,8 +64,7 @@ public final class SourceManifestCache {
     @Nullable VerifiedManifest checked = other == null ? null : await(other, stop);
     try {
       if (checked == null) {
-        // Fetch the manifest also if another attempt's request failed: that job may only have been
-        // paused.
+        // Also retry after another attempt's fetch has failed, since its job may just be paused.
         checked = open(source, request(source, task.sourceDigest(), ticket, trace, stop), dataKey);
       }
       checked.hashes().require(task.snapshot().digest());

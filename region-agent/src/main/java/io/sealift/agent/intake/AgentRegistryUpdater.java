@@ -33,7 +33,7 @@ public final class AgentRegistryUpdater implements RecordHandler {
   private final RecordAge age;
   private final RecordHandler next;
 
-  /** {@code steady} must be the monotonic clock that the agent registry uses. */
+  /** Creates an updater that forwards each record to {@code next}. {@code steady} must be the monotonic clock that the agent registry uses. */
   public AgentRegistryUpdater(
       AgentRegistry agents, InstantSource steady, RecordAge age, RecordHandler next) {
     this.agents = agents;

@@ -4,10 +4,7 @@ import java.time.Duration;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.Metric;
 
-/**
- * Detects whether a share consumer is connected to any broker. Without a connection, the client
- * (seen in 4.3.1) loops on its own thread at full speed until it is closed. Confined to a slot's
- * thread.
+/** Detects whether a Kafka share consumer is connected to any broker. This is needed because a disconnected client busy-loops until it is closed (seen in Kafka 4.3.1). Confined to the {@link TaskFetcher}'s thread.
  */
 final class BrokerReachability {
   /**

@@ -43,9 +43,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
   private final CoordinatorTime time;
   private Consumer<DirectiveMessage> observer = message -> {};
 
-  /**
-   * Detects stopped coordinators. Maps each coordinator's id to the number of ticket key
-   * announcements that each other coordinator has made since its own last announcement.
+  /** Counters for detecting stopped coordinators. {@code missed.get(a).get(b)} is the number of ticket key announcements from coordinator {@code b} since the last one from coordinator {@code a}.
    */
   private final Map<String, Map<String, Integer>> missed = new HashMap<>();
 
@@ -64,7 +62,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     this.time = time;
   }
 
-  /** Also gives each message to the observer. Must be called before the first record. */
+  /** Adds an observer that receives every directive. Must be called before the first record is handled. */
   public DirectiveListener observedBy(Consumer<DirectiveMessage> other) {
     observer = observer.andThen(other);
     return this;
@@ -103,9 +101,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     }
   }
 
-  /**
-   * Decodes a directive. If it needs a newer release, its record key still names the right, job or
-   * key that must be blocked.
+  /** Decodes a directive. If the value needs a newer Sealift release, uses the Kafka record key to determine which access right, job or encryption key to block.
    */
   private DirectiveMessage decode(String key, byte[] value) throws MessageFormatException {
     try {

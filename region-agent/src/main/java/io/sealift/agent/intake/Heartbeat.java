@@ -53,8 +53,8 @@ public final class Heartbeat implements AutoCloseable {
   private void speak() {
     attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::sendBestEffort);
     AgentRegistered agent = registration.get();
-    // A changed registration wakes a resting agent, unless only the time, the view or the space has
-    // changed. On ZFS, the total space changes, too.
+    // Wake a resting agent if its registration has changed. Ignore the timestamp, the view, and
+// the free and total disk space (the total also varies on ZFS).
     var steady =
         Optional.of(
             agent

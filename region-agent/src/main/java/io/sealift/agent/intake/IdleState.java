@@ -6,10 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Whether an agent is busy or rests. After two minutes without work or trouble, it rests: it leaves
- * its share group, and uses the link as little as it can, because some sites pay for each megabyte.
- * Counts heartbeats, so no clock matters. Thread-safe.
+/** Tracks whether an agent is busy or resting. After two minutes without work or errors, the agent rests: it leaves its Kafka share group and minimizes traffic, because some sites have metered links. Time is measured by counting heartbeats. Thread-safe.
  */
 public final class IdleState {
   /** The heartbeat interval, at which {@link #tick} must be called. */

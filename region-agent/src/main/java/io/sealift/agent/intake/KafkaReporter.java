@@ -246,7 +246,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     }
   }
 
-  /** Fails all unsent and later reports at once. */
+  /** Immediately fails all pending reports, and any that are sent afterwards. */
   public void abort() {
     producer.close(Duration.ZERO);
   }

@@ -28,13 +28,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs the tasks of the region's share group, as many at once as there are slots, until it is
- * stopped.
+/** Consumes and runs the tasks of the region's Kafka share group until stopped. Each slot runs one task at a time.
  *
- * <p>One task more than there are slots is prefetched. It waits for a copy slot, and is ready to
- * copy when another task syncs, reports and ends. Only one is prefetched, because a task that waits
- * here cannot be done by another agent.
+ * <p>Prefetches one extra task, which starts as soon as a slot is free. Prefetching more would withhold tasks from other agents.
  */
 public final class TaskConsumer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskConsumer.class);
@@ -47,9 +43,7 @@ public final class TaskConsumer implements AutoCloseable {
    */
   private static final int MOST_STUCK = 16;
 
-  /**
-   * How often a task that hangs in this agent is released to other agents. Kafka delivers a record
-   * five times.
+  /** How many times this agent hands a task back to Kafka when an earlier attempt at it is hung here. The value is below Kafka's limit of five deliveries per record.
    */
   private static final int RELEASES = 3;
 
@@ -65,7 +59,7 @@ public final class TaskConsumer implements AutoCloseable {
   private final Predicate<TaskId> hangsAt;
   private final Semaphore stuck = new Semaphore(MOST_STUCK);
 
-  /** The work on one task. */
+  /** Runs a single task. */
   @FunctionalInterface
   public interface TaskRunner {
     /**
@@ -82,7 +76,7 @@ public final class TaskConsumer implements AutoCloseable {
    *
    * @param isLimited whether a job has a rate limit now. Some of these tasks need no slot
    * @param hangsAt whether an earlier attempt at a task hangs in this agent
-   * @param pace a resting agent takes no tasks
+   * @param pace the agent's idle state; no tasks are fetched while the agent rests
    */
   public record Capacity(
       int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, IdleState pace) {}
@@ -170,8 +164,7 @@ public final class TaskConsumer implements AutoCloseable {
     }
   }
 
-  /**
-   * The worker threads. Only the fetcher takes slots, so a free slot that it has seen stays free.
+  /** Runs fetched tasks on worker threads. Only the fetcher thread acquires slots, so checking for a free slot and then taking it cannot race.
    */
   private final class SlotWorkers implements TaskFetcher.Workers {
     @Override

@@ -16,18 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Takes one task after the other from the region's share group, whenever the agent has room for
- * one. A task is acknowledged as soon as its attempt has started. From then on, the engine watches
- * the attempt: a share consumer that holds a record gets no other ones (seen in 4.4.0). Owns the
- * agent's only share consumer, and is confined to one thread.
+/** Fetches tasks one at a time from the region's Kafka share group, whenever the agent has capacity. A task is acknowledged as soon as its attempt starts, because a share consumer with an unacknowledged record receives no more records (seen in Kafka 4.4.0). The engine then monitors the attempt. This class owns the agent's only share consumer, and is confined to one thread.
  */
 public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
   // How long a task's acknowledgement may wait to be sent with the next poll, before it is
   // committed separately.
   private static final Duration ACKNOWLEDGE = Duration.ofMillis(200);
-  // How often a busy agent checks its connections. A free slot ends the wait.
+  // How long to wait for a free slot before checking the broker connections again.
   private static final Duration BUSY = Duration.ofSeconds(1);
   // The long-poll timeout for fetching tasks. A longer one would save an idle agent work, but delay
   // its shutdown, which waits for the last fetch.
@@ -48,17 +44,15 @@ public final class TaskFetcher implements Runnable {
 
   /** The worker pool that runs the fetched tasks. */
   public interface Workers {
-    /** Waits until a task would start at once. Returns false if that takes too long. */
+    /** Waits until the agent has capacity to start another task. Returns false on timeout. */
     boolean awaitSlot(Duration timeout) throws InterruptedException;
 
-    /**
-     * Starts the record's task, and accepts it. Rejects a record without a task for this region.
-     * Releases a task that another agent should run.
+    /** Tries to start the record's task, and returns how to acknowledge the record: {@code ACCEPT} if the task was started, {@code REJECT} if it is not a valid task for this region, or {@code RELEASE} if another agent should run it.
      */
     AcknowledgeType start(ConsumerRecord<String, byte[]> record);
   }
 
-  /** Creates a fetcher that runs until {@code stopped} is 0. The group must be configured. */
+  /** Creates a fetcher that runs until the {@code stopped} latch opens. {@link ShareGroup#configure} must have been called before the fetcher runs. */
   public TaskFetcher(
       KafkaSettings kafka,
       ShareGroup group,
@@ -89,9 +83,7 @@ public final class TaskFetcher implements Runnable {
     }
   }
 
-  /**
-   * Notifies the fetcher that a topic was deleted and created again. Kafka's client may ask for the
-   * old task topic forever, so it is replaced. Any thread may call this.
+  /** Notifies the fetcher that a topic was deleted and recreated. If it is the task topic, the fetcher replaces its Kafka consumer, which might otherwise poll the old topic forever. May be called from any thread.
    */
   void onTopicRecreated(String topic) {
     if (topic.equals(group.topic())) {
@@ -120,8 +112,8 @@ public final class TaskFetcher implements Runnable {
     return properties;
   }
 
-  // Catches everything, because only this thread takes tasks. For a batch with a damaged version
-  // number, the client throws a NullPointerException.
+  // Catch everything, because no other thread fetches tasks. For example, the Kafka client throws
+// a NullPointerException if a record batch has a corrupt version field.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void consume() throws InterruptedException {
     if (health.isUnreachable()) {
@@ -172,7 +164,7 @@ public final class TaskFetcher implements Runnable {
         stopped.getCount() > 0 ? workers.start(record) : AcknowledgeType.RELEASE;
     consumer.acknowledge(record, outcome);
     if (outcome == AcknowledgeType.RELEASE) {
-      // Release the record and pause, or this agent's next poll would get it again.
+      // Hand the record back to Kafka, then pause so that another agent can fetch it.
       consumer.commitAsync();
       pause(PAUSE_AFTER_ERROR_MILLIS);
     }

@@ -59,9 +59,7 @@ final class TaskRecordDecoder {
     }
   }
 
-  /**
-   * The fields that a task has in every release, which can be read even from a task of a newer
-   * release.
+  /** The task fields that are the same in all Sealift releases, and so can be read even from a newer task format.
    */
   private record StableTaskFields(TaskHeader head) {}
 

@@ -35,9 +35,7 @@ public final class CachingKeyWrapper implements KeyWrapper {
     this.user = user;
   }
 
-  /**
-   * Returns the data key cache, which this wrapper shares with the views that {@link #on} creates.
-   * The wrapper's creator must close it.
+  /** Returns the data key cache, which is shared with all wrappers returned by {@link #on}. The creator of the original wrapper must close the cache.
    */
   public KeyCache<?> cache() {
     return cache;

@@ -31,9 +31,7 @@ public final class DoubleWrappingKms implements Kms {
 
   private record CacheKey(String blob, EncryptionContext context) {}
 
-  /**
-   * A cached wrapped key with the {@link ExternalMasterKey}'s encryption removed. Its lock makes
-   * concurrent threads share one decryption request.
+  /** A cache entry for a doubly wrapped key, after the outer layer ({@link ExternalMasterKey}) has been decrypted. The entry's lock lets concurrent threads share one decryption request.
    */
   private final class CachedWrappedKey {
     private String blob = "";

@@ -33,9 +33,7 @@ public interface ExternalMasterKey {
   boolean isUnavailable();
 
   /**
-   * Returns a one-line reason if this key cannot decrypt {@code sealed}. The result is cached for
-   * up to a minute. The ciphertext is also kept as a canary: while it cannot be decrypted, other
-   * failures count as an outage.
+   * Checks that this key can decrypt {@code sealed}, and returns a one-line reason if it cannot. The result is cached for up to a minute. While this check fails, failures to decrypt other ciphertexts are treated as an outage.
    */
   Optional<String> problem(String sealed, byte[] context);
 

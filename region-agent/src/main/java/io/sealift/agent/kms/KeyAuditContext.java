@@ -48,7 +48,7 @@ public record KeyAuditContext(
     return new KeyAuditContext(purpose, Optional.empty(), job, Optional.empty(), Optional.empty());
   }
 
-  /** The audit context of a user's transfer. An upload belongs to a task. */
+  /** Returns the audit context for a user's transfer. For an upload, it includes the task id. */
   public static KeyAuditContext of(TransferTicket.OfUser ticket) {
     Optional<AccountId> account = Optional.of(ticket.account());
     return ticket instanceof TransferTicket.Upload upload

@@ -61,8 +61,7 @@ public final class KeyCache<N> implements AutoCloseable {
   }
 
   /**
-   * Returns a key from the cache, or else from the source. If another thread is getting the same
-   * key, waits up to five seconds for it, because each use of the source is audited.
+   * Returns the cached key, or loads it from {@code source}. If another thread is already loading that key, waits up to five seconds for its result, to avoid a duplicate audit record.
    *
    * @throws E if the source fails; the failure is not cached
    */

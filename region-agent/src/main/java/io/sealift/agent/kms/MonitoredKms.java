@@ -33,11 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A decorator that retries, measures and audits the calls of another key service. As safe for
- * threads as that key service.
+ * A decorator that retries, measures and audits the calls of another key service. Thread-safe if the delegate is.
  *
- * <p>A call is retried if the key service does not answer, but not if it refuses, or in an outage
- * of another service. Each use and each change of a key has one audit record, written before the
+ * <p>A call is retried if the key service does not answer, but not after a refusal, nor during an outage of Vault or the bucket. Each use and each change of a key has one audit record, written before the
  * caller gets the result. Listing keys is not recorded.
  */
 public final class MonitoredKms implements Kms {

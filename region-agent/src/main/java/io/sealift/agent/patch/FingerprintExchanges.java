@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FingerprintExchanges implements AutoCloseable {
   /**
-   * The most exchanges that are kept: more than the usual number of sites. Starting one needs a
-   * ticket.
+   * The maximum number of fingerprint exchanges that are kept. It exceeds the usual number of sites.
    */
   private static final int MAX = 64;
 
@@ -43,12 +42,11 @@ final class FingerprintExchanges implements AutoCloseable {
   private static final Duration KEPT = Duration.ofHours(1);
 
   /**
-   * Limits the disk space for a fingerprint table: it covers an older version with at most this
-   * many times as much data as the newer version.
+   * Bounds the disk space of a fingerprint table. The table covers at most this multiple of the newer version's data size.
    */
   private static final int TABLE_FACTOR = 16;
 
-  /** One fingerprint exchange. Until it is complete, only its region's current request uses it. */
+  /** The state of one fingerprint exchange. Until the exchange is complete, only one request at a time accesses it. */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   record Entry(FingerprintExchange survey, byte[] secret, AtomicBoolean isComplete) {}
 
@@ -166,7 +164,7 @@ final class FingerprintExchanges implements AutoCloseable {
     entries.invalidate(pair);
   }
 
-  /** Deletes the tables of expired exchanges. */
+  /** Deletes the fingerprint tables of expired exchanges. */
   void dropExpired() {
     entries.cleanUp();
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * larger patch. Safe for use by many threads.
  */
 final class IndexMemoryBudget {
-  /** Each patch also needs buffers and threads, so only this many are made at once. */
+  /** The maximum number of patches computed at once, because each needs buffers and threads. */
   private static final int MAX_PATCHES = 4;
 
   private static final int KIB = 1024;

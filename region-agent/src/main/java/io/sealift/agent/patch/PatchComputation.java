@@ -32,19 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one patch on all processors: first the index of the older version, and then a file for each
- * changed segment. No timeout cuts this short, so the patch is the same on a busy machine.
+ * Computes one patch using all processors. It first indexes the older version, and then writes a file for each changed segment. There is no time budget, so the result does not depend on the machine's load.
  */
 final class PatchComputation {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchComputation.class);
 
   /**
-   * How long an idle job keeps its index. A patch that does not fit into the transfer cache is made
-   * on demand, as sites request its segments.
+   * How long an idle computation keeps its page index. The index is needed again if the patch does not fit into the transfer cache, because its segments are then computed on demand.
    */
   private static final Duration IDLE = Duration.ofMinutes(10);
 
-  /** What all jobs of an agent share. */
+  /** The resources that all patch computations of an agent share. */
   record Dependencies(
       TransferCache spare, PatchBufferPool pool, IndexMemoryBudget memory, Counter madeSegments) {}
 
@@ -97,8 +95,7 @@ final class PatchComputation {
   }
 
   /**
-   * Call it once a second. Gives the job up if a thread hangs, so that the sites fetch whole
-   * blocks.
+   * Aborts the computation if a worker thread has hung for {@code limit}, so that the sites fetch whole blocks instead. Must be called once a second.
    */
   void watch(Duration limit) {
     for (WorkerStopSignal worker : workers) {

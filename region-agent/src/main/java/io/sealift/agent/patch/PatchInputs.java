@@ -34,10 +34,9 @@ import java.util.Optional;
  * @param snapshots opens the snapshots, and audits key use under the job that first requested the
  *     patch
  * @param older the older version's name in the patch's files
- * @param secret of the older version, for the patch's keys
+ * @param secret the older version's secret, from which the patch's keys are derived
  * @param held this region's copy of the older version
- * @param surveyed without such a copy, a site's complete fingerprint exchange, with its page table.
- *     Its owner closes it
+ * @param surveyed a site's completed fingerprint exchange, used if {@code held} is empty. This record does not close it
  */
 @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
 record PatchInputs(

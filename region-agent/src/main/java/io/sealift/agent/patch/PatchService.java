@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Computes, caches and serves the patches that other regions request from this agent. The first
  * request for a pair of versions starts a {@link PatchComputation}, and all later ones get its
- * files. Only a ticket names a pair, so a site cannot order any patch it likes. Safe for use by
+ * files. The pair is taken from the signed ticket, so a site cannot request arbitrary patches. Safe for use by
  * many threads.
  */
 public final class PatchService implements AutoCloseable {
@@ -123,7 +123,7 @@ public final class PatchService implements AutoCloseable {
     if (jobs.remove(pair, job) && job.queue().isComplete()) {
       surveys.remove(pair);
     }
-    // Fail any requests that still wait for this patch, as they may after a JVM error.
+    // Fail any requests that are still waiting, for example after a JVM error.
     job.queue().fail(new FailureException(FailureCode.INTERNAL, "the patch was not finished"));
   }
 
@@ -181,7 +181,7 @@ public final class PatchService implements AutoCloseable {
                     FailureCode.UNSUPPORTED, "the ticket names no older version here"));
   }
 
-  /** Call it once a second. Gives up the patches that have hung for this time. */
+  /** Aborts the patch computations that have hung for {@code limit}. Must be called once a second. */
   public void watch(Duration limit) {
     jobs.forEach(
         (pair, job) -> {
@@ -191,7 +191,7 @@ public final class PatchService implements AutoCloseable {
     surveys.dropExpired();
   }
 
-  /** Stops the jobs at their next block. Their finished files stay. */
+  /** Stops all patch computations at their next block. Finished patch files are kept. */
   @Override
   public void close() {
     jobs.values()

@@ -14,8 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 
 /**
- * Writes the patch of one segment under a new key. It becomes visible when it is complete. Safe for
- * use by many threads.
+ * Writes one segment's patch file, encrypted under a new key. The file becomes visible only when it is complete. Thread-safe.
  */
 public final class PatchWriter implements AutoCloseable {
   private static final int PIECE_BYTES = 256 << 10;

@@ -9,9 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The patch of a segment that a hub receives, and keeps for its sites under its own key. So the hub
- * need not compute the difference again. It keeps the patch only if each window has matched its
- * hashes. Otherwise, it makes its own when a site asks. Safe for use by many threads.
+ * Caches the segment patch that a hub receives, encrypted under the hub's own key, so that the hub can serve it to its sites without recomputing it. The patch is kept only if every window has matched its hashes. Thread-safe.
  */
 public final class RelayedPatch implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RelayedPatch.class);

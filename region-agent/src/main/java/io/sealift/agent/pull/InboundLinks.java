@@ -14,7 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The links from other regions, which all attempts share. Safe for use by many threads. */
+/** Tracks the connections and measured speed of the network link from each source region. Shared by all attempts. Thread-safe. */
 public final class InboundLinks {
   /**
    * The link from one region.

@@ -9,9 +9,7 @@ import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.util.BitSet;
 
 /**
- * Divides the missing blocks of a segment among connections. The attempt's own thread has one. On a
- * high-latency link, further threads get parts of the segment at the same time, because each lost
- * packet slows a connection down.
+ * Fetches a segment's missing blocks over one or more connections. On a high-latency link, where packet loss slows a single connection down, helper threads fetch parts in parallel with the attempt's main thread.
  */
 final class ParallelSegmentFetcher {
   /**
@@ -64,7 +62,7 @@ final class ParallelSegmentFetcher {
     this.threads = new PullThreads(link, context);
   }
 
-  /** Fetches parts until the strategy has no block left to try. */
+  /** Fetches the segment in parallel parts, until the {@link FetchStrategy} has no blocks left to fetch. */
   static void run(AttemptContext context, SegmentDownloader pull, FetchStrategy parts)
       throws FailureException {
     if (!parts.open().isEmpty()) {
@@ -82,8 +80,7 @@ final class ParallelSegmentFetcher {
   }
 
   /**
-   * Takes the next blocks for the attempt's own thread. While other threads pull the last ones,
-   * waits, because a failed thread gives its blocks back. Empty if no block is left.
+   * Claims the next blocks for the attempt's main thread, or returns an empty set if none are left. Waits while helper threads hold all remaining blocks, because a helper that fails hands its blocks back.
    */
   private synchronized BlockSet awaitPart() throws FailureException {
     try {
@@ -129,7 +126,7 @@ final class ParallelSegmentFetcher {
         context.rateLimiter().bytesPerSecond() / 2 / link.used());
   }
 
-  /** Starts as many threads as the link needs and as there are parts to pull. */
+  /** Starts helper threads until the link has enough connections, or no unassigned blocks remain. */
   private synchronized void startThreads() {
     long maxBytes = furtherPartBytes();
     for (BlockSet part = takePart(maxBytes); !part.isEmpty(); part = takePart(maxBytes)) {

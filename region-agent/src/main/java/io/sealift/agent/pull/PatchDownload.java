@@ -162,8 +162,7 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   /**
-   * Whether to continue without this patch. If the source snapshot itself is at fault, the request
-   * for whole blocks reports that.
+   * Whether this failure means that the copy should continue without the patch. If the source snapshot itself is faulty, the later request for whole blocks fails too.
    */
   private static boolean meansNoPatch(FailureCode code) {
     return code == FailureCode.NEEDS_UPGRADE
@@ -224,8 +223,7 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   /**
-   * Sends the fingerprints of the delta base to the source. They use the control port's TLS, not
-   * the source's data key, because other regions have that key too.
+   * Sends the older version's fingerprints to the source. They are protected by the control port's TLS, because the source's data key is known to other regions too.
    */
   private void answerSurvey(byte[] secret) throws FailureException {
     FingerprintResponder answers =

@@ -17,21 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One try to fetch the windows of a patch file, and to apply them. Safe for use by many threads.
+ * Fetches and applies the windows of a patch file in a single pass. A retry uses a new instance. Thread-safe.
  */
 final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchWindowFetcher.class);
 
   /**
-   * After this many mismatching windows in a row, the delta base must be missing or different.
-   * Further windows would only cost traffic.
+   * The number of consecutive patch windows that may fail their hash check before the patch is abandoned. The delta base is then assumed to be missing or different.
    */
   private static final int MAX_MISMATCHES = 4;
 
   /** The size of one read. After a broken connection, only the last read is repeated. */
   private static final int PIECE_BYTES = 128 << 10;
 
-  /** Applies a decrypted patch window. Returns whether all its blocks have matched. */
+  /** Applies a decrypted patch window. Returns whether all its blocks have matched their hashes. */
   @FunctionalInterface
   interface WindowConsumer {
     boolean apply(PatchHead.WindowLocation place, PatchWindow unit) throws FailureException;
@@ -70,7 +69,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
     this.isLastTry = isLastTry;
   }
 
-  /** Whether this try has ended early, because the source may have replaced the patch file. */
+  /** Whether fetching has stopped early because the source may have replaced the patch file. */
   boolean isReplaced() {
     return isReplaced;
   }
@@ -147,7 +146,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
         int length = Math.min(PIECE_BYTES, sealed.length - at);
         long offset = place.range().first() + at;
         if (pull.rate().region().isLimited()) {
-          // Request one piece only: a whole window would fill the socket's buffer at full speed.
+          // Request one small range: a whole patch window would burst past the rate limit.
           pull.need(file.path(), List.of(new ByteRange(offset, offset + length)));
           pull.rate().request(length);
         } else if (!pull.needs(offset)) {

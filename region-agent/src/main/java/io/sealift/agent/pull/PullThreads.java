@@ -13,9 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that pull parts of one segment beside the attempt's own thread. Each has its own
- * connection, because one is not enough for a high-latency link. They only save time: the attempt
- * pulls what a failed thread leaves. Safe for use by many threads.
+ * Helper threads that fetch parts of one segment in parallel with the attempt's main thread. Each has its own connection, because one cannot fill a high-latency link. If a helper fails, the main thread fetches its remaining blocks. Thread-safe.
  */
 final class PullThreads implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PullThreads.class);
@@ -45,7 +43,7 @@ final class PullThreads implements AutoCloseable {
     link.begin(context.head().jobId(), context.attempt(), System.nanoTime());
   }
 
-  /** Starts one more thread, if the link needs its connection. Otherwise returns false. */
+  /** Starts one more helper thread if the link needs another connection. Returns whether a thread was started. */
   synchronized boolean start(Work work) {
     if (ended || failures >= MAX_FAILURES || !link.add(context.attempt())) {
       return false;

@@ -30,9 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls one sealed segment or its patch from its region, from any agent that serves it. If a
- * connection breaks, the next one continues at the same byte. A block that does not open is fetched
- * again a few times. Confined to one thread.
+ * Downloads one encrypted segment, or its patch, from any agent of the source region. After a broken connection, it resumes at the same byte. A block that fails to decrypt is fetched again a few times. Confined to one thread.
  */
 public final class SegmentDownloader implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentDownloader.class);
@@ -67,8 +65,7 @@ public final class SegmentDownloader implements AutoCloseable {
   private boolean needsAll;
 
   /**
-   * The seed that selects the source agent. All parts come from the same agent, which reads the
-   * segment from its bucket only once.
+   * A random seed for choosing the source agent. Reusing it sends all requests to the same agent, which then reads the segment from its bucket only once.
    */
   private long order = ThreadLocalRandom.current().nextLong();
 
@@ -99,7 +96,7 @@ public final class SegmentDownloader implements AutoCloseable {
     this.needed = List.of();
   }
 
-  /** Returns a pull of the same segment for another thread. Both count their bytes together. */
+  /** Returns a second downloader of the same segment, for use by another thread. The two share one byte counter. */
   SegmentDownloader another(StopSignal stopAnother) {
     SegmentDownloader another =
         new SegmentDownloader(sources, context, wanted, timer, stopAnother, receivedBytes);
@@ -130,8 +127,7 @@ public final class SegmentDownloader implements AutoCloseable {
   }
 
   /**
-   * Switches to the agent that all sites ask for this snapshot's patches, so that only one makes
-   * them.
+   * Switches to the source agent that computes this snapshot's patches. All sites choose the same agent, so each patch is computed only once.
    */
   void askPatchMaker() {
     disconnect();
@@ -255,20 +251,19 @@ public final class SegmentDownloader implements AutoCloseable {
     order = ThreadLocalRandom.current().nextLong();
   }
 
-  /** Opens the block that has arrived. */
+  /** Decrypts and verifies a downloaded block. */
   @FunctionalInterface
   interface BlockDecryptor {
     void open() throws FailureException;
   }
 
-  /** How long the bytes of the last read took to arrive, after the first ones were there. */
+  /** Returns the duration of the last read, excluding the wait for its first bytes. */
   long lastReadNanos() {
     return lastReadNanos;
   }
 
   /**
-   * Asks the source to check its own head and block. An attacker can send the same wrong bytes each
-   * time, so only a signed refusal means that the source is damaged.
+   * Returns the failure for corrupt data, after asking the source to verify its stored copy. Only a signed error response proves that the source is damaged, because an attacker could alter the bytes in transit each time.
    */
   private FailureException damaged(String part, int block) {
     String what = part + " of " + wanted.name();

@@ -6,7 +6,7 @@ import io.sealift.agent.grant.SourceManifestCache;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.SourceAgentSelector;
 
-/** The agents of other regions, and the ways to get keys, manifests and blocks from them. */
+/** Bundles the clients that fetch keys, manifests and blocks from the agents of other regions. */
 public record SourceRegionClients(
     SourceAgentSelector agents,
     SourceDataKeyProvider grants,

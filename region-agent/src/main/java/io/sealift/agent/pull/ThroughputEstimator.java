@@ -18,7 +18,7 @@ final class ThroughputEstimator {
   private Optional<Long> lastNanos = Optional.empty();
   private Optional<Long> rate = Optional.empty();
 
-  /** Counts bytes that a pull has got between these two times. Overlapping times count once. */
+  /** Records that {@code count} bytes arrived in the given interval. Overlapping intervals count only once towards the transfer time. */
   synchronized void arrived(long count, long fromNanos, long toNanos) {
     long start = lastNanos.filter(last -> last - fromNanos > 0).orElse(fromNanos);
     bytes += count;

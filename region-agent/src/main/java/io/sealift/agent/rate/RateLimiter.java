@@ -54,8 +54,7 @@ public final class RateLimiter {
   }
 
   /**
-   * Waits until earlier bytes no longer exceed the rate, then counts these bytes. Returns whether
-   * it waited.
+   * Blocks until the rate limit allows more traffic, and then charges {@code bytes} against the limit. Returns whether it had to wait.
    *
    * @throws FailureException if {@code stop} ends the wait, or with {@code AGENT_STOPPING} after an
    *     interrupt
@@ -84,7 +83,7 @@ public final class RateLimiter {
     }
   }
 
-  // The result is not needed: the loop checks the clock itself.
+  // Ignores the remaining time that awaitNanos returns, because the caller's loop rechecks it.
   @SuppressWarnings("WaitNotInLoop")
   private void await(long nanos) throws FailureException {
     try {

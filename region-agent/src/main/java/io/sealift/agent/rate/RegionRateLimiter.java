@@ -6,9 +6,7 @@ import io.sealift.model.StopSignal;
 import java.util.Optional;
 
 /**
- * This agent's share of its region's bandwidth calendar. Pulls acquire their bytes before they send
- * a request, and request little at once. Otherwise each connection would fill its socket's buffer
- * at full speed. Thread-safe.
+ * Limits this agent to its share of the region's bandwidth. Downloads acquire their bytes before sending a request, and keep requests small; otherwise each connection would fill its socket buffer at full speed. Thread-safe.
  */
 public final class RegionRateLimiter {
   /**

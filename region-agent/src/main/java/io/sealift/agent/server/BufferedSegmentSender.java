@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Streams segment files from a bucket to other agents through a buffer, because {@code sendfile}
- * works only for local files. A slow reader holds one piece of memory, and no thread. Safe for use
+ * works only for local files. A slow reader holds one buffer, and no thread. Safe for use
  * by many threads.
  */
 final class BufferedSegmentSender {
@@ -32,7 +32,7 @@ final class BufferedSegmentSender {
   private final Semaphore memory;
   private final Counter sentBytes;
 
-  /** Creates the relay. {@code memory} limits its buffers, with one permit for each byte. */
+  /** Creates the sender. {@code memory} limits its buffers, with one permit for each byte. */
   BufferedSegmentSender(Vertx vertx, Semaphore memory, MeterRegistry meters) {
     this.vertx = vertx;
     this.memory = memory;
@@ -59,9 +59,7 @@ final class BufferedSegmentSender {
   }
 
   /**
-   * Returns the buffer size for a range. A single block is sent in one piece, because the client
-   * measures the link with it. High-latency links ask for many short ranges at the same time, so
-   * these get small pieces.
+   * Returns the buffer size for sending a range. A single block is buffered whole, because the client times it to measure the link. Other short ranges get small buffers, because clients on high-latency links request many at once.
    */
   private static int pieceBytes(long rangeBytes) {
     return (int)

@@ -13,10 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns off BBR on connections with a short round trip. BBR uses a timer for each piece that it
- * sends. Within a machine or a room, these timers cost more processor time than sending. Longer
- * connections keep the system's setting. So do all connections if Netty's native transport is not
- * available.
+ * Turns off BBR congestion control on connections with a short round-trip time, where BBR's pacing timers cost more CPU time than the sending itself. Other connections keep the system's setting. Does nothing without Netty's native transport.
  */
 public final class CongestionControlTuner {
   /** The round-trip time in microseconds below which BBR is turned off. */

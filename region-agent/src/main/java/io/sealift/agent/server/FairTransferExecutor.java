@@ -9,9 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Runs users' transfers on a limited number of threads. A user who sends or reads slowly keeps a
- * thread for a long time, so the transfers of one user leave threads for others. Transfers without
- * a thread wait. Safe for use by many threads.
+ * Runs users' transfers on a bounded number of threads, and queues the rest. Each user may occupy only some of the threads, so that a slow client cannot starve other users. Thread-safe.
  */
 final class FairTransferExecutor implements AutoCloseable {
   private static final int MAX_WAITING = 64;

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for the results of event loops. Must not be called on an event loop. */
+/** Blocks until a Vert.x future completes. Must not be used on an event loop. */
 public final class Futures {
   public static final Duration TIMEOUT = Duration.ofSeconds(20);
 

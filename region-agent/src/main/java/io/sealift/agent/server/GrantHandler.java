@@ -48,7 +48,7 @@ record GrantHandler(TicketAuthorizer gate, CommittedSnapshots snapshots) {
     }
   }
 
-  /** A stolen signature is not enough: the caller must also hold the agent's TLS key. */
+  /** Checks that the caller has presented the agent's TLS certificate, so that a stolen request signature alone is useless. */
   private static void requireCertificate(HttpServerRequest request, AgentRegistered agent)
       throws HttpRefusalException {
     String shown = ClientCertificates.sha256(request.connection().sslSession()).orElse("");

@@ -37,7 +37,7 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
     this.stop = stop;
   }
 
-  /** Takes over the request's body, before any other thread uses the request. */
+  /** Creates a transport that reads the request's body and writes the response's body. Must be called before any other thread uses the request. */
   static HttpBodyTransport bothWays(HttpServerRequest request, StopSignal stop) {
     return new HttpBodyTransport(
         Optional.of(BodyReader.of(request)),
@@ -50,8 +50,8 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
     return new HttpBodyTransport(Optional.empty(), request.response(), stop);
   }
 
-  // Queues the frame first, and then waits for the previous write. So if the wait fails, no frame
-  // is missing from the stream before the error message that follows.
+  // Queues this write before waiting for the previous one. If the wait fails, the stream thus
+// has no gap before the error message that follows.
   @Override
   public void write(ByteBuffer frame) throws FailureException {
     CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();

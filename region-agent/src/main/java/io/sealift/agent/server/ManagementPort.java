@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves metrics and health. Follows changes of its certificate files and of this machine's
- * address. Safe for use by several threads.
+ * Runs the server for metrics and health checks, and updates it when its certificate files or this machine's address change. Thread-safe.
  */
 public final class ManagementPort implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ManagementPort.class);
@@ -96,8 +95,7 @@ public final class ManagementPort implements AutoCloseable {
   }
 
   /**
-   * Moves to this machine's current address. A container can get another address when it is
-   * reconnected to its network. While it is disconnected, the port stays where it is.
+   * Rebinds the server if this machine's address has changed, as can happen when a container reconnects to its network. Does nothing while the machine has no address.
    */
   public synchronized void rebindIfMoved() {
     try {

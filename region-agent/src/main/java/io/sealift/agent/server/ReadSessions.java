@@ -21,8 +21,7 @@ final class ReadSessions {
   private static final Duration IDLE = Duration.ofMinutes(10);
 
   /**
-   * The size of the anti-replay window. Requests on several connections may overtake each other by
-   * this many numbers.
+   * The size of the anti-replay window: how far out of order request numbers may arrive over parallel connections.
    */
   private static final int WINDOW = 256;
 

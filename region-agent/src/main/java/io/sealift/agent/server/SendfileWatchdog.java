@@ -10,20 +10,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices a disk that hangs inside {@code sendfile}. The store does not see these reads, and they
- * block their event loop. A slow client does not block it. Thread-safe.
+ * Detects a disk that hangs inside {@code sendfile}. Such reads bypass the store's own hang detection, but they block the event loop, which a slow client never does. Thread-safe.
  */
 final class SendfileWatchdog {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SendfileWatchdog.class);
 
   /**
-   * How long an event loop may be blocked before its file is reported. A false alarm costs only the
-   * check of one segment.
+   * How long an event loop may be blocked before the segment that it is sending is reported as suspect. A false alarm costs only a check of that segment.
    */
   static final int BLOCKED_SECONDS = 20;
 
-  /** One file that is being sent. Only the watching thread counts its seconds. */
+  /** A running {@code sendfile} transfer. Only the watchdog thread updates its timer. */
   private static final class ActiveSend {
     final SnapshotId snapshot;
     final int segment;
@@ -40,14 +38,14 @@ final class SendfileWatchdog {
 
   private final Set<ActiveSend> sends = ConcurrentHashMap.newKeySet();
 
-  /** Watches a file until the returned action runs. */
+  /** Starts monitoring a segment file that is being sent on {@code loop}. Returns an action that stops the monitoring. */
   Runnable begin(SnapshotId snapshot, int segment, Context loop) {
     ActiveSend send = new ActiveSend(snapshot, segment, loop);
     sends.add(send);
     return () -> sends.remove(send);
   }
 
-  /** Reports each file that is being sent on a blocked event loop, once. Call it every second. */
+  /** Detects blocked event loops, and reports each segment that they are sending to {@code suspect}, once. Must be called every second. */
   void watch(ObjIntConsumer<SnapshotId> suspect) {
     for (ActiveSend send : sends) {
       if (send.hasAnswered.getAndSet(false)) {

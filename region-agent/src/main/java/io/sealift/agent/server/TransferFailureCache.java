@@ -6,9 +6,7 @@ import io.sealift.model.SnapshotId;
 import java.util.Optional;
 
 /**
- * Remembers why transfers of segments were interrupted. A response that has started can only be cut
- * off, so the next request for the segment receives the reason. Each reason is returned once, so
- * that a repaired segment is served again. Safe for use by many threads.
+ * Remembers why sending a segment was aborted. A response that has already started cannot carry an error, so the next request for that segment receives it. Each reason is returned only once, so that a repaired segment is served again. Thread-safe.
  */
 public final class TransferFailureCache {
   private static final int MAX_REASONS = 1000;

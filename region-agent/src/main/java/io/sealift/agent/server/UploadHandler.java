@@ -50,8 +50,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Receives one segment from a user, and seals it. Reports the segment before it tells the user that
- * it is done. Safe for use by many threads.
+ * Receives one segment from a user, and stores it encrypted. The upload is reported to the engine before it is acknowledged to the user. Thread-safe.
  */
 public final class UploadHandler {
   private static final int MAX_LINKS = 1024;
@@ -61,7 +60,7 @@ public final class UploadHandler {
   private final DeltaBaseProvider bases;
   private final PatchBufferPool pool;
 
-  /** A mutex that lets one upload at a time use the buffer pool. Its own buffers are never used. */
+  /** An empty pool that serves only as a mutex, so that one upload at a time uses the shared buffer pool. */
   private final PatchBufferPool turns = new PatchBufferPool(0);
 
   /**
@@ -213,7 +212,7 @@ public final class UploadHandler {
     }
   }
 
-  /** Accepts an upload that is repeated, for example because its answer was lost. */
+  /** Handles a repeated upload, for example after a lost response, by comparing its hashes with those of the file already stored. */
   private static SegmentReceipt compare(
       Upload upload, UnfinishedSnapshot target, SegmentFileName earlier) throws FailureException {
     SegmentHead head = target.head(earlier);

@@ -9,9 +9,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 
 /**
- * Tells the user and the coordinator how much of a segment is written, and tells the user to wait
- * during long work. It sends nothing while it has borrowed buffers, because a user who does not
- * read could then keep them from all others. Confined to the upload's thread.
+ * Reports a segment upload's progress to the client and the coordinator, and sends the client keep-alives during long work. Sends nothing while holding shared buffers, because a client that stops reading could then block other transfers. Confined to the upload's thread.
  */
 final class UploadProgress implements StopSignal {
   /** Progress is sent to the user after this many bytes, which is one block of the usual size. */
@@ -49,8 +47,7 @@ final class UploadProgress implements StopSignal {
   }
 
   /**
-   * Returns a source of patch buffers that queues fairly: first behind the account's other uploads,
-   * then behind all uploads, and then for the shared pool.
+   * Returns a lender of patch buffers that shares {@code pool} fairly. Before an upload may borrow, it must acquire its account's mutex ({@code accountTurns}), and then the mutex of all uploads ({@code turns}).
    */
   PatchBuffers.Lender lender(
       PatchBufferPool accountTurns, PatchBufferPool turns, PatchBufferPool pool) {

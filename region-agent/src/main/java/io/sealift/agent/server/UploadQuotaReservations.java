@@ -7,19 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Limits the segments that an account is uploading to this agent. The engine checks a quota only
- * for finished segments, and a user could leave many of them almost finished. Safe for use by many
- * threads.
+ * Reserves quota for the segments that an account is still uploading to this agent. The engine counts only finished segments, so a user could otherwise exceed the quota with many unfinished ones. Thread-safe.
  */
 final class UploadQuotaReservations {
   private final Map<AccountId, Long> taken = new HashMap<>();
 
   /**
-   * Reserves quota for a segment until {@link #free}. An account's only upload may always start, so
-   * that the engine can fail its import with a quota error.
+   * Reserves quota for a segment upload until {@link #free} is called. Always succeeds if the account has no other upload running, so that an import over its quota is failed by the engine instead of waiting forever.
    *
    * @param roomBytes the rest of the quota, if there is one
-   * @throws HttpRefusalException if the segment must wait for others
+   * @throws HttpRefusalException if the segment must wait for the account's other uploads
    */
   synchronized void take(AccountId account, long bytes, Optional<Long> roomBytes)
       throws HttpRefusalException {

@@ -52,7 +52,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
   private final FairTransferExecutor transfers;
   private final FairTransferExecutor reads;
 
-  /** Runs as many transfers at once as the memory allows. */
+  /** Creates a dispatcher that runs as many concurrent transfers as the memory budget allows. */
   public UserTransferDispatcher(
       Vertx vertx,
       TransferSetupHandler announcements,
@@ -203,8 +203,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
   }
 
   /**
-   * Runs work in a transfer slot of the ticket's user. {@code end} runs afterwards, also after a
-   * refusal.
+   * Runs {@code work} within the user's limit of concurrent transfers. {@code end} always runs last, even if the request is refused.
    */
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
@@ -241,7 +240,8 @@ public final class UserTransferDispatcher implements AutoCloseable {
                   }
                 });
     if (threads == reads) {
-      // Free the slot when the client leaves, even if a file hangs. The store limits hung threads.
+      // Free the slot when the client disconnects, even if a disk read hangs. The store itself
+// limits the number of hung reads.
       answers.whenAbandoned(() -> reads.release(user, transfer));
     }
     timer.set(

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 public final class ZeroCopyBuffers {
   private ZeroCopyBuffers() {}
 
-  /** Wraps the bytes before the position. They must not change until their write has ended. */
+  /** Wraps the bytes from the buffer's start to its position, without copying. They must not be modified until they have been sent. */
   public static Buffer written(ByteBuffer bytes) {
     return BufferInternal.buffer(
         Unpooled.wrappedBuffer(bytes.array(), bytes.arrayOffset(), bytes.position()));

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 
 /**
  * Issues and verifies stateless challenges for the authentication of hosts. A challenge contains
- * its time and a MAC, so clients without a key cannot fill any memory. Safe for use by many
+ * its time and a MAC, so nothing is stored, and unauthenticated clients cannot exhaust memory. Safe for use by many
  * threads.
  */
 final class ChallengeIssuer {

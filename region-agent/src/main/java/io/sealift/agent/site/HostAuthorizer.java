@@ -33,9 +33,7 @@ import java.util.function.BooleanSupplier;
 public final class HostAuthorizer {
 
   /**
-   * How long without a coordinator's message until the site counts as offline, if Kafka is also
-   * unreachable. Otherwise a longer limit applies, because coordinators announce their time only
-   * once a minute.
+   * While Kafka is unreachable, the site counts as offline after this long without a message from a coordinator. With Kafka reachable, the timeout is longer, because coordinators may send only once a minute.
    */
   private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
 
@@ -177,8 +175,7 @@ public final class HostAuthorizer {
    * Checks that the caller may read the snapshot, and returns the snapshot's expected digest. The
    * check is cheap, so a running transfer can repeat it.
    *
-   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the
-   *     image's own refusal, or as {@link #find} does
+   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the reason why its image is unreadable, or as {@link #find} does
    */
   public DiskDigest requireReadable(HostAccessKey caller, SnapshotId snapshot) {
     Rights now = require(caller);

@@ -47,8 +47,7 @@ final class SavedViewFiles implements AutoCloseable {
   private static final String PAGE = "page-";
 
   /**
-   * A placeholder account for wrapping the state's data key. Every account may use the region's
-   * default key, and the wrapped key does not name it.
+   * A placeholder account for wrapping the saved view's data key. Any account works, because all may use the region's default key, and the wrapped key does not record the account.
    */
   private static final AccountId CALLER = new AccountId("agent");
 
@@ -113,9 +112,7 @@ final class SavedViewFiles implements AutoCloseable {
   }
 
   /**
-   * Looks for a saved view's data key under another agent id in this store, to reuse it. Hosts
-   * recognize an agent by a signing key derived from that key, so they still trust a machine that
-   * has rejoined under a new id.
+   * Looks in this store for the data key of a view that was saved under another agent id. Reusing it lets hosts keep trusting a machine that has rejoined under a new id, because the agent's signing key is derived from it.
    */
   private static Optional<StateKey> earlierKey(
       Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
@@ -132,7 +129,7 @@ final class SavedViewFiles implements AutoCloseable {
           throw e;
         }
       } catch (IOException | MessageFormatException e) {
-        // Skip this damaged key file: that of the next agent may be intact.
+        // Skip this damaged key file. Another agent's key file may be intact.
       }
     }
     return Optional.empty();

@@ -146,8 +146,7 @@ public final class SiteViewService implements AutoCloseable {
   }
 
   /**
-   * Whether the offline limit refuses all hosts until a coordinator is reached. While this is true,
-   * the agent must not report that it is ready: VMs would fail to start.
+   * Whether all hosts are refused because the region has a {@code --max-offline} limit, and the agent has not reached a coordinator yet. The agent must not report itself ready meanwhile, because VMs would fail to start.
    */
   public boolean awaitsCoordinator() {
     return access.awaitsCoordinator();
@@ -167,7 +166,7 @@ public final class SiteViewService implements AutoCloseable {
     return listener;
   }
 
-  /** Saves and reports the view soon. Hosts learn a new address of the agent from that report. */
+  /** Schedules a background task that saves the view and reports it to the coordinators. The report also publishes the agent's current address for hosts. */
   public void saveSoon() {
     if (!isDue.getAndSet(true)) {
       try {

@@ -22,8 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates and unwraps the passphrases of VMs' disks. Both the view and the key ring must show the
- * key as enabled, because either of them may be out of date. Safe for use by many threads.
+ * Creates and unwraps the passphrases of VM disks. The wrapping key must be enabled in both the site's view and the key ring, because either may be out of date. Thread-safe.
  */
 public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
 

@@ -66,7 +66,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
     this.manifests = manifests;
   }
 
-  /** Returns a view of the snapshots that audits the use of data keys with this context. */
+  /** Returns a wrapper that writes the given context into key audit records. */
   public CommittedSnapshots on(KeyAuditContext work) {
     return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
   }
@@ -110,7 +110,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
   }
 
   /**
-   * Opens the file that a committed snapshot's receipt names.
+   * Opens the segment file that {@code receipt} identifies in a committed snapshot.
    *
    * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code
    *     SOURCE_CORRUPT} if only the file is missing, unreadable or of another length
@@ -296,8 +296,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
   }
 
   /**
-   * Opens a snapshot that must be as the journal describes it. The manifest's hash is compared
-   * first, because an altered manifest may name a key that does not exist.
+   * Opens a snapshot, and checks that it matches the journal's record. The manifest's hash is compared first, because an altered manifest may name a key that does not exist.
    */
   public OpenedSnapshot open(SnapshotVerificationRange expected)
       throws StoreException, KmsException {
@@ -312,9 +311,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
   }
 
   /**
-   * Opens a snapshot for one of many requests that together read it. A manifest that was verified
-   * once is not read again, so the total time grows only with the size of the snapshot. The data
-   * key may come from the cache. Fails as {@link #open(SnapshotId)} does.
+   * Like {@link #open(SnapshotId)}, but may take the verified manifest and the data key from caches. Use it when many requests read the same snapshot.
    */
   public OpenedSnapshot openCached(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<ManifestCache.Entry> known = manifests.verified(snapshot);

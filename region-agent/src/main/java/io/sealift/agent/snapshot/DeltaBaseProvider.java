@@ -14,13 +14,13 @@ import java.util.Optional;
  * for use by many threads.
  */
 public record DeltaBaseProvider(CommittedSnapshots snapshots) {
-  /** Returns a view of the snapshots that audits the use of data keys with this context. */
+  /** Returns a copy of this provider that writes the given context into key audit records. */
   public DeltaBaseProvider on(KeyAuditContext work) {
     return new DeltaBaseProvider(snapshots.on(work));
   }
 
   /**
-   * Opens the older version of a disk with this geometry, if it has one.
+   * Opens {@code base}, if present, as the delta base for a disk with the geometry {@code newer}.
    *
    * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}

@@ -39,7 +39,7 @@ public final class ManifestCache {
         .weigher((snapshot, value) -> 1 + manifest.apply(value).segments().size());
   }
 
-  /** Returns a manifest that may not be authenticated. */
+  /** Returns the snapshot's cached manifest, which has not necessarily been authenticated. */
   Optional<Manifest> claims(SnapshotId snapshot) {
     return Optional.ofNullable(entries.getIfPresent(snapshot)).map(Entry::manifest);
   }

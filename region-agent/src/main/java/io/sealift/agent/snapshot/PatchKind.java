@@ -1,6 +1,6 @@
 package io.sealift.agent.snapshot;
 
-/** What a source knows of the older version that a patch is for. */
+/** How the source computes a patch: from its own copy of the older version, or from a site's fingerprints of that version. */
 public enum PatchKind {
   /** The source has the older version too. All sites with the version get the same patch. */
   SHARED,

@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blocks that an interrupted attempt has written with a {@link SealingWriter}. It does not
- * matter how they came: from which agent, and whole or from a patch. Confined to one thread.
+ * Reads back the blocks that an interrupted attempt wrote with a {@link SealingWriter}, so that the next attempt need not fetch them again. Confined to one thread.
  */
 final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ResumableBlocks.class);

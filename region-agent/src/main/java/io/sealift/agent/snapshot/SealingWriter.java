@@ -31,8 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SealingWriter implements SegmentWriter, AutoCloseable {
   /**
-   * The interval between syncs of the file. A power cut loses at most the data that was received in
-   * this time. A segment on a fast link takes less.
+   * The interval between syncs of the file, which bounds the data lost in a power cut. On a fast link, a segment is complete before the interval has passed.
    */
   private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -50,7 +49,7 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
   /** The length of the frame of each block in {@link #numbers}, or 0 until it arrives. */
   private final int[] lengths;
 
-  // How many frames are at their final positions, and where they end.
+  // The number of blocks already at their final file positions, and the offset where they end.
   private int placed;
   private long end;
 
@@ -113,7 +112,7 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     }
   }
 
-  /** Makes the blocks so far survive a power cut. */
+  /** Syncs the blocks written so far to disk. */
   void flush() throws StoreException {
     file.flush();
     flushedAtNanos = System.nanoTime();

@@ -15,8 +15,7 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * A disk in this region's store. Each block is authenticated when it is read. Its receiver checks
- * it against the digest.
+ * A disk in this region's store. Reading a block checks its authentication tag; checking it against the digest is left to the receiver.
  */
 public final class StoredDisk implements Disk {
   /** The segment files of a disk. */
@@ -51,7 +50,7 @@ public final class StoredDisk implements Disk {
   private int currentNumber = -1;
   private int failedNumber = -1;
 
-  /** Holds a frame: first sealed, and then opened if it must be decompressed. */
+  /** A reusable buffer for one stored block. A compressed block is decrypted here before it is decompressed. */
   private byte[] buffer = {};
 
   StoredDisk(SnapshotGeometry geometry, long dataBytes, Segments segments) {

@@ -33,7 +33,7 @@ public final class StoredSegment implements AutoCloseable {
   }
 
   /**
-   * Reads and authenticates the head. Closing the segment closes the file, and so does a failure.
+   * Opens a segment by reading and authenticating its head. Takes ownership of {@code file}, which is closed with the segment, or at once if this method fails.
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the head is not authentic
    */
@@ -70,7 +70,7 @@ public final class StoredSegment implements AutoCloseable {
     return head;
   }
 
-  /** Refuses the segment if it is not the one that its manifest names. */
+  /** Throws unless this segment matches its entry in the snapshot's manifest. */
   void requireIs(SegmentReceipt receipt, DiskHashes hashes) throws StoreException {
     if (!head.matches(receipt) || !hashes.contains(head.hashes())) {
       throw new StoreException(

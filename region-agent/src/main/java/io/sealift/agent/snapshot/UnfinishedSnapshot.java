@@ -71,9 +71,9 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   }
 
   /**
-   * Returns a writer that takes exactly these blocks, and seals them into the file.
+   * Returns a writer that encrypts the blocks listed in {@code hashes} into the file.
    *
-   * @param received the caller counts the bytes that cross the link here
+   * @param received a counter to which the caller adds the bytes received over the network
    */
   public SealingWriter writer(
       BlockHashes hashes,

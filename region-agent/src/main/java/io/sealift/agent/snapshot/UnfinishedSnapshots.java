@@ -13,7 +13,7 @@ import io.sealift.protocol.message.PreparedSnapshot;
 
 /** The snapshots that are being written to one region's store. Safe for use by many threads. */
 public record UnfinishedSnapshots(RegionId region, SegmentStore store, KeyWrapper keys) {
-  /** Returns a view of the snapshots that audits the use of data keys with this context. */
+  /** Returns a copy of this object that writes the given context into key audit records. */
   public UnfinishedSnapshots on(KeyAuditContext work) {
     return new UnfinishedSnapshots(region, store, keys.on(work));
   }

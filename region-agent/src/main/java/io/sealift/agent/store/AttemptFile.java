@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** The segment file that one attempt writes, in any order. Used by one thread at a time. */
+/** A segment file that one attempt is writing. Supports writes at any position. Used by one thread at a time. */
 public interface AttemptFile extends AutoCloseable {
   /**
    * Waits for scratch space, if the store needs any. Call it before the first write.
@@ -55,7 +55,7 @@ public interface AttemptFile extends AutoCloseable {
    */
   void complete() throws StoreException;
 
-  /** Deletes the file, unless it became visible. */
+  /** Deletes the file, unless it has been completed and added to the store. */
   @Override
   void close();
 

@@ -54,8 +54,7 @@ public interface SegmentStore {
    * Throws if {@code problem} means that the whole store is unavailable. Returns normally if it
    * concerns only one file.
    *
-   * @throws StoreException if the problem is an outage, or an error of a disk that takes no writes
-   *     either
+   * @throws StoreException if the problem is an outage, or an I/O error on a disk that also rejects writes
    */
   void requireWorking(StoreException problem) throws StoreException;
 
@@ -74,18 +73,16 @@ public interface SegmentStore {
     return Optional.empty();
   }
 
-  /** Why the store's server took reads but no writes at its last check. Never waits. */
+  /** Returns why the store was readable but not writable at its last health check, if that was the case. Never blocks. */
   default Optional<WriteFailureCause> writeRefusal() {
     return Optional.empty();
   }
 
   /**
    * Detects reads that hang. A store with read timeouts need not implement this. Call it once a
-   * second; it never waits. While such a read lasts, reads of the snapshot's manifest or segments
-   * fail at once: with {@code SOURCE_CORRUPT} if the store works, and otherwise, if there are
-   * several, with {@code STALLED}.
+   * second; it never waits. While a read hangs, further reads of that snapshot's manifest or segments fail fast. The code is {@code SOURCE_CORRUPT} if the store is otherwise healthy, or {@code STALLED} if several reads hang for an unknown reason.
    *
-   * @param limit after which an attempt is given up, at least 2 s. A read that hangs for half of
+   * @param limit the time after which a hung attempt is aborted, at least 2 s. A read that hangs for half of
    *     this time counts as damage
    * @param suspect gets the snapshot and segment of such a read, once. Must not block
    */
@@ -153,7 +150,7 @@ public interface SegmentStore {
   StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException;
 
   /**
-   * Opens a segment file for a caller that reads this range first. The file should contain it.
+   * Opens a segment file, with a hint that the caller will start by reading the range {@code first}. The range should lie within the file.
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
    */

@@ -29,7 +29,7 @@ public final class StoreAcceptanceTracker {
     UNKNOWN,
     /** The store belongs to the region. */
     ACCEPTED,
-    /** The region has another store. */
+    /** The journal names a different store for this region. */
     ANOTHER_STORE,
     /**
      * The region has no store yet, and this one belongs to another cluster. A coordinator may still

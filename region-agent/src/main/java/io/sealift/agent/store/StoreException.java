@@ -44,8 +44,9 @@ public final class StoreException extends FailureException {
   }
 
   /**
-   * Creates the exception for an I/O error outside the store. A message about a full disk names
-   * this place.
+   * Creates the exception for an I/O error outside the store.
+ * @param what the action that failed
+ * @param place the location to name in the message if the disk is full or read-only
    */
   public static StoreException of(String what, String place, IOException cause) {
     Optional<WriteFailureCause> refusal = WriteFailureCause.ofDisk(cause);
@@ -127,7 +128,7 @@ public final class StoreException extends FailureException {
   /**
    * Pauses before the next try.
    *
-   * @throws StoreException this exception if it is no outage or the time is over, or one with
+   * @throws StoreException this exception if it is not an outage or the retry deadline has passed, or one with
    *     {@code AGENT_STOPPING} after an interrupt
    */
   public void awaitRetry(RetryLoop retries) throws StoreException {

@@ -41,7 +41,7 @@ public final class StoreIdentityFile {
   }
 
   /**
-   * Reads the marker, or creates one with a new id if there is none.
+   * Reads {@code store.json}, or creates it with a new store id if it does not exist.
    *
    * @throws StoreException if the location cannot be used, or belongs to another region
    */
@@ -68,9 +68,9 @@ public final class StoreIdentityFile {
   }
 
   /**
-   * Refuses the store of another region. Writes nothing.
+   * Checks that the location does not hold another region's store. Writes nothing.
    *
-   * @throws StoreException with {@code STORE_FAILED} if the marker names another region, or is
+   * @throws StoreException with {@code STORE_FAILED} if {@code store.json} names another region, or is
    *     damaged
    */
   public static void requireEmptyOrOf(StoreLocation location, RegionId region)
@@ -95,9 +95,7 @@ public final class StoreIdentityFile {
   }
 
   /**
-   * Refuses a store of another format, and writes nothing. If the marker was deleted, a manifest
-   * tells the format. Without that check, a new marker would claim the current format, and the old
-   * snapshots would look damaged.
+   * Checks that the store has the current data format, and writes nothing. If {@code store.json} is missing, the format is read from a manifest. Otherwise an old store would be relabelled as current, and its snapshots would look damaged.
    *
    * @throws StoreException with {@code STORE_FAILED} if this release cannot use the store's format
    */
@@ -130,8 +128,8 @@ public final class StoreIdentityFile {
     }
     try {
       JsonNode format = StrictJson.mapper().readTree(file.get()).path("format");
-      // If store.json has no format number, only check here whether it requires a newer release.
-      // Parsing then reports it as damaged.
+      // A missing format number passes this check. The parser below then reports store.json
+// as damaged.
       DataFormat.require(
           "the store " + location,
           format.isInt() ? format.intValue() : DataFormat.CURRENT,

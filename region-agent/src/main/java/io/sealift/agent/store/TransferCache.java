@@ -46,14 +46,12 @@ public final class TransferCache {
   private static final long WRITER_BYTES = 128L << 20;
 
   /**
-   * The most partial segment files that are kept. No quota counts the files of interrupted uploads,
-   * so a user must not leave many of them.
+   * The maximum number of partial segment files in the cache. It is needed because the files of interrupted uploads count against no quota.
    */
   private static final int MAX_PARTS = 64;
 
   /**
-   * The age at which possibly orphaned files are deleted: partial segments, half-written patches,
-   * and patches for one site, which may have deleted its delta base.
+   * The age at which possibly orphaned files are deleted. This applies to partial segments, half-written patches, and patches made for a single site.
    */
   private static final Duration UNFINISHED_AGE = Duration.ofDays(7);
 
@@ -97,7 +95,7 @@ public final class TransferCache {
     return directory;
   }
 
-  /** Returns the name for the file of a new attempt. It stays until the segment is reported. */
+  /** Returns the cache path for a new attempt's partial file. The file is kept until the segment is reported as complete. */
   public Path newPart(SnapshotId snapshot, SegmentFileName file) throws IOException {
     // Evict empty partial files first. Each attempt during an outage leaves one, and they must not
     // push out files that hold blocks.
@@ -109,7 +107,7 @@ public final class TransferCache {
     return directory().resolve(partsOf(snapshot, file.segment()) + file.attempt());
   }
 
-  /** Returns the files of all attempts at a segment, apart from this one. */
+  /** Returns the partial files that other attempts have written for the same segment as {@code own}. */
   public List<Path> otherParts(SnapshotId snapshot, SegmentFileName own) {
     String prefix = partsOf(snapshot, own.segment());
     return entries(prefix).stream()
@@ -134,9 +132,9 @@ public final class TransferCache {
   }
 
   /**
-   * Returns the name of a segment's patch.
+   * Returns the path of a segment's patch file in the cache.
    *
-   * @param older the id of a snapshot of this region, or another word without a dot
+   * @param older identifies the older version: a local snapshot id, or any other name without a dot
    */
   public Path patch(SnapshotId newer, int segment, String older) {
     return directory.resolve(PATCH + newer + "." + segment + "." + older);
@@ -154,8 +152,7 @@ public final class TransferCache {
   }
 
   /**
-   * Deletes the patches that were unused longest, until these bytes fit into the limit. False if
-   * they never do.
+   * Evicts the least recently used patches until {@code bytes} more fit within the size limit. Returns false if they cannot fit.
    */
   public boolean makeRoom(long bytes) {
     List<Entry> all = patches();
@@ -192,9 +189,7 @@ public final class TransferCache {
   }
 
   /**
-   * Lets writers use this much of the disk's reserved space while an attempt copies blocks out of
-   * an interrupted attempt's file. Otherwise an image that just fits would fail when it is resumed.
-   * Returns the action that ends this allowance. Empty if even the reserve is too small.
+   * Temporarily lets writers use {@code bytes} of the disk's reserved space. Resuming an attempt needs this extra room, because it copies blocks out of the interrupted attempt's file. Returns an action that ends the loan, or empty if the reserve is too small.
    */
   public Optional<Runnable> borrowReserve(long bytes) throws IOException {
     if (disk.allFreeBytes() < doubled.get() + bytes) {
@@ -213,14 +208,14 @@ public final class TransferCache {
     return new SegmentFileName(segment, new AttemptId(name.substring(name.lastIndexOf('.') + 1)));
   }
 
-  /** Deletes all files that need this snapshot. */
+  /** Deletes all cached files that depend on this snapshot. */
   public void deleteOf(SnapshotId snapshot) {
     entries("").stream()
         .filter(file -> file.snapshots().anyMatch(snapshot::equals))
         .forEach(file -> delete(file.path()));
   }
 
-  /** Deletes the files of snapshots that other agents have deleted, and those above the limit. */
+  /** Deletes the cached files of snapshots that no longer exist, and evicts files if the cache exceeds its size limit. */
   public void sweep(SegmentStore store, Instant now) {
     try {
       // List the cache before the snapshots, or a new snapshot's file could be mistaken for a

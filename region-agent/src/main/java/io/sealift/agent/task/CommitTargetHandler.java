@@ -63,7 +63,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
         receipts.add(head.receipt(name.attempt()));
         segments.add(DiskHashes.Segment.of(head.hashes()));
       }
-      // Only this digest check verifies an import, and detects a segment that a source left out.
+      // Check the digest: nothing else verifies an import, or detects an omitted segment.
       DiskHashes hashes = new DiskHashes(commit.plan().geometry(), segments);
       hashes.require(commit.plan().digest());
       return ManifestCodec.encode(
@@ -125,7 +125,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
           FailureCode.INTERNAL,
           "snapshot %s is committed already, with other segments".formatted(snapshot));
     }
-    // If an agent of a newer release committed first, unknown fields may name files: delete none.
+    // Delete nothing if a newer release wrote the manifest: its unknown fields may name files.
     if (Arrays.equals(inEffect, manifest) || !found.hasUnknownFields()) {
       unfinished.store().retain(snapshot, named);
     }

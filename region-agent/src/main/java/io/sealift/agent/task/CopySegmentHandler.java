@@ -153,8 +153,8 @@ public record CopySegmentHandler(
   private SegmentReceipt inTurn(CopyAttempt work, SegmentDownloader pull) throws FailureException {
     TaskMessage.CopySegment task = work.task();
     SnapshotGeometry geometry = task.snapshot().geometry();
-    // No slot is needed on a high-latency link, where attempts mostly wait and should overlap, or
-    // for a patch, which the buffer pool limits.
+    // Skip the CPU slot on a high-latency link, where attempts mostly wait for the network.
+// Also skip it for patches, whose concurrency the buffer pool already limits.
     boolean hasTurn =
         !sources.links().hasHighLatency(work.source().snapshot().region())
             && !(task.base().isPresent() && task.patch().isPresent() && pull.prefersPatch());

@@ -63,7 +63,7 @@ final class ManifestReportBatcher {
     }
   }
 
-  /** Sends the rest, and returns the attempt's result. */
+  /** Sends the final batch, and returns the attempt's result. */
   ManifestsRead end() throws ReportFailedException {
     send();
     return new ManifestsRead(context.head(), context.attempt(), context.agentId(), last);

@@ -121,7 +121,7 @@ public record ReadManifestsHandler(
         : new KeyReference(key.description());
   }
 
-  /** Checks that the files exist and have their lengths. Only a scrub reads their content. */
+  /** Checks that the manifest's segment files exist and have the expected lengths, without reading their content. Returns the problem, if any. */
   private Optional<String> damage(AttemptContext context, Manifest manifest)
       throws FailureException {
     try {

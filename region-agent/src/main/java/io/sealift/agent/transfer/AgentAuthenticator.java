@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /**
  * Finds out which registered agent made a call. Safe for use by many threads.
  *
- * @param clock the clock of the registry, which must not jump
+ * @param clock the monotonic clock that the {@link AgentRegistry} uses
  */
 public record AgentAuthenticator(
     AgentRegistry agents, TicketVerifier tickets, InstantSource clock) {

@@ -8,7 +8,7 @@ import java.util.Base64;
 
 /**
  * Signs an agent's calls with a key pair that exists only while its process runs. A signature is
- * valid for a minute. Both sides measure this by the clock of the coordinator that issued the
+ * valid for a minute. Signer and verifier measure this time by the clock of the coordinator that issued the
  * ticket. Safe for use by many threads.
  */
 public final class AgentSigner {

@@ -69,8 +69,7 @@ public final class BlockClient implements AutoCloseable {
   private final Map<Endpoint, Deque<BlockConnection>> idle = new HashMap<>();
 
   /**
-   * For each agent with several addresses, the block port at the address where its certificate was
-   * verified. A failed pull removes the entry.
+   * Caches which address to dial for an agent that has several: the address at which its certificate was verified. A failed pull removes the entry.
    */
   private final Cache<AgentRegistered, Dialer> proved =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
@@ -169,7 +168,7 @@ public final class BlockClient implements AutoCloseable {
       try {
         return exchange(kept, heads, stop, answer);
       } catch (FailureException e) {
-        // If the server had only closed the idle connection, retry on a new one.
+        // If the server had closed the idle pooled connection, retry on a new one.
         if (!kept.wasStale()) {
           throw e;
         }

@@ -12,8 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A signed request to one agent's block port. Trusts a refusal only if this agent signed it for
- * this request: the port has no TLS, and a refusal can fail a copy permanently.
+ * A signed request to an agent's block port. An error response is trusted only if that agent has signed it for this request, because the port has no TLS, and a forged error could fail a copy permanently.
  *
  * @param signature the value of {@link SignedCall#HEADER}
  */

@@ -8,14 +8,13 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * What a site sends its source in a {@link FingerprintExchange}. The source answers with its next
- * question.
+ * A site's message to the source region in a {@link FingerprintExchange}. The source responds with its next question, which is a request for more fingerprints.
  *
  * <pre>
  * reply = secret (32) ‖ SHA-256 of the question ‖ answer
  * </pre>
  *
- * @param secret of the older version, for the fingerprints and for the patch's keys
+ * @param secret the older version's secret, which keys the fingerprints and the patch's encryption
  * @param questionHash the hash of the answered question, or of an empty array if the site only asks
  *     for the question
  */

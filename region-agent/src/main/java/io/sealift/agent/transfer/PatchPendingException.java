@@ -9,7 +9,7 @@ import io.sealift.model.FailureException;
  * verifying the source's signature on the response.
  */
 public final class PatchPendingException extends FailureException {
-  /** The HTTP status of a source that is making the patch. */
+  /** The HTTP status with which a source responds while it is still computing the patch. */
   public static final int MAKING = 425;
 
   /**

@@ -58,9 +58,9 @@ public final class SegmentResponseBody implements AutoCloseable {
   }
 
   /**
-   * Fills the buffer with bytes of one part.
+   * Fills the buffer from the current byte range of the response.
    *
-   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the part has too few bytes left, or
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the range has too few bytes left, or
    *     if no byte arrives in time.
    */
   public void readFully(ByteBuffer target) throws FailureException {

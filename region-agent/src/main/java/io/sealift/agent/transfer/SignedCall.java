@@ -26,8 +26,7 @@ public record SignedCall(String method, String path, String ticket) {
   }
 
   /**
-   * Returns the text that a source signs to refuse this call. It contains the whole request, so an
-   * attacker cannot alter a request and pass on the refusal that this causes.
+   * Returns the text that a source signs when it rejects this request. The text covers the whole request, so an attacker cannot provoke an error with a modified request and present it as the response to the original.
    *
    * @param signature the caller's {@link #HEADER}, which changes each second
    */

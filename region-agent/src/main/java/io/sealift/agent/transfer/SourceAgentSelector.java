@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Calls any live agent of a region. If an agent fails, tries the next one. Safe for use by many
  * threads.
  *
- * @param clock the clock of the registry, which must not jump
+ * @param clock the monotonic clock that the {@link AgentRegistry} uses
  */
 public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceAgentSelector.class);
@@ -104,21 +104,20 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
     throw last;
   }
 
-  /** Records a failed call. Until the agent is heard again, the others are asked first. */
+  /** Records a failed call, so that other agents are tried first until this agent is heard from again. */
   public void failed(QualifiedAgentId agent, FailureException problem) {
     if (problem.code() == FailureCode.SOURCE_UNREACHABLE) {
       agents.silentSince(agent, clock.instant().minus(LIVE));
     }
   }
 
-  /** The agents of a region that were heard lately. */
+  /** Returns the agents of a region that have been heard from recently. */
   public List<AgentRegistered> live(RegionId region) {
     return agents.heardWithin(LIVE, region, clock.instant());
   }
 
   /**
-   * Whether this agent does the region's singleton work: no live agent with a readable store has a
-   * smaller id.
+   * Whether the agent has the lowest id among its region's live agents with a readable store. That agent does the work that must run only once per region.
    */
   public boolean hasLowestId(QualifiedAgentId agent) {
     return live(agent.region()).stream()
@@ -127,9 +126,7 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
   }
 
   /**
-   * Lists the agents of a region in the order in which to ask them. First the agents that were
-   * heard lately, in random order so that pulls are spread. Then those that fell silent or did not
-   * answer within the last minutes, because an agent that lost Kafka may still serve its blocks.
+   * Lists a region's agents in the order in which to try them. Live agents come first, shuffled to spread the load. Agents that recently went silent or failed come last, because an agent that has lost Kafka may still serve blocks.
    */
   public List<AgentRegistered> candidates(RegionId region) {
     return candidates(region, ThreadLocalRandom.current().nextLong());

@@ -1,4 +1,4 @@
-/** Signed calls between agents, also those for sealed segments. Does not handle data keys. */
+/** Signed HTTP requests between agents, including downloads of encrypted segments. Does not handle data keys. */
 @NullMarked
 package io.sealift.agent.transfer;
 

@@ -44,7 +44,7 @@ public record OpenedBackup(
     return new OpenedBackup(file, sealed, key, HeadOfficeBackupParts.of(sealed, key));
   }
 
-  /** When the backup was made, by its signed label. The time in the file's name is not trusted. */
+  /** Returns the backup's creation time, taken from its signed metadata. The time in the file's name is not trusted. */
   public Instant at() {
     return sealed.label().at();
   }
@@ -71,7 +71,7 @@ public record OpenedBackup(
     return input;
   }
 
-  /** Returns the files of the key ring in a region's part, if the part has one. */
+  /** Returns the key ring's files from the named backup part, or empty if that part has no key ring. */
   public Optional<BackupContents> keyRing(String part) throws IOException {
     if (!part(part).files().containsKey(KeyRingBackupBundler.CURRENT)) {
       return Optional.empty();

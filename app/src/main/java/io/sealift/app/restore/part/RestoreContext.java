@@ -29,7 +29,7 @@ public record RestoreContext(
    * Opens one of the {@link #newerFiles}. Empty if that backup belongs to another cluster, or its
    * signed time is before the chosen backup's.
    *
-   * @throws IOException also if it is damaged, or needs another recovery key
+   * @throws IOException if the backup is unreadable or damaged, or needs another recovery key
    */
   public Optional<OpenedBackup> openNewer(Path file) throws IOException {
     SealedBackup.Label label = ActingUser.asRoot(() -> SealedBackup.read(file)).label();

@@ -41,7 +41,7 @@ public final class RestoreReport {
   /**
    * Restores one part, and records a failure so that the other parts can continue.
    *
-   * @throws IOException if this release cannot read the data format, which ends the whole restore
+   * @throws IOException if this Sealift version cannot read the data format, which ends the whole restore
    */
   public void attempt(String part, RestoreStep work) throws IOException, InterruptedException {
     try {
@@ -66,7 +66,7 @@ public final class RestoreReport {
     say(part, false, text);
   }
 
-  /** Tells how many missing files of a directory came back. */
+  /** Reports how many missing files were restored to a directory. */
   public void restoredFiles(String part, int count, Path directory) {
     if (count == 0) {
       unchanged(part, "nothing is missing");

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** Waits for the coordinator, which makes backups in the background. */
+/** Waits for the coordinator's background backups to finish. */
 final class BackupWaiter {
   private static final Duration MAKING = Duration.ofHours(1);
   private static final Duration ARRIVAL = Duration.ofSeconds(30);

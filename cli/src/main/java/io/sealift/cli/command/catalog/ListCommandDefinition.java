@@ -44,8 +44,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Defines a {@code list} command: its API route, filters and columns. Names come first, and whole
- * ids last, so that usual rows fit into 80 columns.
+ * Defines a {@code list} command: its API route, filters and columns. Name columns come first and id columns last, so that typical rows fit an 80-character terminal.
  *
  * @param <A> the coordinator's answer
  * @param <T> one row
@@ -59,7 +58,7 @@ public record ListCommandDefinition<A, T>(
   /** An option that selects rows, and the API's query parameter with the same name. */
   public record Filter(String name, String label, String description) {}
 
-  /** One column of the table for people. */
+  /** One column of the human-readable table. */
   public record Column<T>(String head, Function<T, Object> value) {
     String text(T row) {
       return value.apply(row).toString();

@@ -61,8 +61,8 @@ public final class ResourceListCommand extends ClientCommand {
     Map<String, String> query = filter.parameters();
     A answer = client.call(shown.route(), filter);
     if (answer instanceof JobsJson first && isArchive) {
-      // The archive rejects requests while others read it, so retry for longer instead of losing
-      // the pages read so far.
+      // The archive rejects requests while it is busy. Use a longer retry timeout, so that the
+// pages fetched so far are not wasted.
       JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
       answer = shown.route().answer().cast(all);
     }
@@ -96,8 +96,8 @@ public final class ResourceListCommand extends ClientCommand {
     int wanted =
         limit == null ? first.total() : Math.min(first.total(), Integer.parseInt(limit.strip()));
     List<JobJson> jobs = new ArrayList<>(first.jobs());
-    // Advance by whole pages, because the offset also counts unreadable records. Jobs that are
-    // archived meanwhile shift the list, so add their number to the offset.
+    // Advance by the page size, even if a page omits unreadable records. Also add the number of
+// jobs archived since the first request, because they push older jobs down the list.
     int passed = ARCHIVE_PAGE;
     int newer = 0;
     while (passed < wanted) {

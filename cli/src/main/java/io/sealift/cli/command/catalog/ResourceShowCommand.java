@@ -51,9 +51,7 @@ public final class ResourceShowCommand extends ClientCommand {
   }
 
   /**
-   * Looks up the object in the caller's account. Only if an administrator's {@code OWNER/NAME} is
-   * not found there, retries as the account OWNER. So an administrator sees a shared image like any
-   * other user with whom it is shared.
+   * Looks up the object in the caller's account. If that fails and an administrator has asked for {@code OWNER/NAME}, retries as the account OWNER. With this order, a shared image looks the same to administrators as to other users.
    */
   private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     try {

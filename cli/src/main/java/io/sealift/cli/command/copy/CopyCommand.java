@@ -81,8 +81,8 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
         started.targets().stream().findFirst().flatMap(AcceptedTarget::version);
     Optional<String> ofCopy = Optional.empty();
     if (version.isPresent() && !name.equals(original.name())) {
-      // A copy under another name may equal an existing version of that name. Warn if that version
-      // is withdrawn.
+      // If the new name already has a version with this content, the copy becomes part of that
+// version. Warn if that version is withdrawn.
       ofCopy =
           new ResourceResolver(client)
               .find(kind, name + ":" + version.get(), Optional.empty())

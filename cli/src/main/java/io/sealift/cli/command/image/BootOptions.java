@@ -36,7 +36,7 @@ final class BootOptions {
           "Operating system, such as Debian or Windows. By default, that of the version before.")
   private @Nullable String platform;
 
-  /** Adds the given options to the request of an import. */
+  /** Adds the boot options that the user has set to an import request. */
   ImportRequestBuilder addTo(ImportRequestBuilder request) throws CommandFailure {
     if (bootMode != null) {
       request.bootMode(

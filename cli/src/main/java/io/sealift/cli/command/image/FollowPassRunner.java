@@ -72,9 +72,8 @@ record FollowPassRunner(
           report(last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
       throw withWayOut(e);
     } catch (IOException | CommandFailure e) {
-      // Two kinds of failure are not reported to the head office: a first run (often a typo),
-      // because the report would register the host, and a run with other options than the installed
-      // timer's.
+      // Do not report a failed first run (often a typo), which would register this host at the head
+// office. Do not report a failed run whose options differ from the installed timer's, either.
       boolean hasTimer = SystemdFollowTimers.has(cache.entry());
       if (hasTimer
           ? SystemdFollowTimers.repeats(cache.entry())
@@ -107,7 +106,7 @@ record FollowPassRunner(
                 arguments));
   }
 
-  /** During backoff, reports the last result again, and fails if that result was a failure. */
+  /** Handles a run that is skipped because of backoff: reports the previous run's result again, and throws if that run failed. */
   private HostReport waiting(LastFollowResult last, Duration wait)
       throws InterruptedException, CommandFailure {
     last.saveAndReport(cache.directory(), region.sites(), notes);

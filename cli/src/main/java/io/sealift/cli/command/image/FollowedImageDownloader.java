@@ -31,9 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Supplies one run of {@code image follow} with the catalogue and the disks of its region. It
- * exports each version over the files of the last one, so that only the changes arrive. One thread
- * uses it.
+ * Supplies one run of {@code image follow} with the catalogue and the disks of its region. Each download updates the previous version's files, so only the changes are transferred. Not thread-safe.
  */
 final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
   private final FollowDiskCache cache;
@@ -93,8 +91,7 @@ final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
   }
 
   /**
-   * Returns a string for detecting changes of the latest version. It changes with each release,
-   * rollback and signature. Empty if the site offers no version.
+   * Returns a change token for the latest version, like an ETag. The token changes with each release, rollback and new signature. Empty if the site offers no version.
    */
   Optional<String> wanted() throws InterruptedException {
     try {
@@ -120,7 +117,7 @@ final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
   public List<TemplateSpec.DiskSize> sizes(ImageJson image)
       throws IOException, InterruptedException, CommandFailure {
     List<TemplateSpec.DiskSize> sizes = new ArrayList<>();
-    // Take the sizes from the segment lists, because only those are verified against the digest.
+    // Take the disk sizes from the segment lists, which are verified against the image's digest.
     for (DiskDownload download : downloads(image)) {
       sizes.add(
           new TemplateSpec.DiskSize(

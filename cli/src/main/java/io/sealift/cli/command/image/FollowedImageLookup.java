@@ -47,8 +47,7 @@ record FollowedImageLookup(ApiClient client, String image) {
   }
 
   /**
-   * Waits while the first version is being copied to a new site. Otherwise returns at once, also
-   * after a lookup error, which the following template update reports.
+   * Waits while the first version is being copied to a new site. Returns at once if no such copy is running. Ignores lookup errors, because the template update that follows will report them.
    */
   void awaitFirstCopy(
       SiteRequestRouter sites, RegionId region, VmTemplatePlatform platform, UserMessages notes)
@@ -78,7 +77,7 @@ record FollowedImageLookup(ApiClient client, String image) {
     }
   }
 
-  /** Returns when the region has a released version, or none is on its way. */
+  /** Waits until the region has a released version. Stops waiting if no version is on its way to the region. */
   void await(RegionId region, UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {
     String said = "";

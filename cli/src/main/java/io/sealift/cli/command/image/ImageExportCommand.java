@@ -211,7 +211,7 @@ public final class ImageExportCommand extends ClientCommand {
     DiskHashes hashes = download.hashes(silent);
     try (PartialExportFile part =
         PartialExportFile.open(file, hashes, download.layout(output.format(), silent))) {
-      // Check again: another export may have created the target before it released the lock.
+      // Check again under the lock: a concurrent export may have just created the target file.
       output.checkFile(target);
       resumable();
       try (ProgressDisplay display = progress()) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code image follow}: updates a template once, and manages the timers that repeat this. */
+/** {@code image follow}: updates a VM template to an image's latest version, and manages the systemd timers that keep the template up to date. */
 @Command(
     name = "follow",
     description = {
@@ -146,7 +146,7 @@ public final class ImageFollowCommand extends ClientCommand {
     return entry;
   }
 
-  /** Parses the options. Without {@code --region}, uses the installed timer's or host's region. */
+  /** Parses the options. Without {@code --region}, uses the region of the installed systemd timer, or else this host's region. */
   private FollowConfig typed(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String name = options.check(image);
@@ -284,7 +284,7 @@ public final class ImageFollowCommand extends ClientCommand {
         new ArrayList<>(List.of(programs.find(program().calledAs()).toString(), "image", "follow"));
     command.addAll(FollowOptions.arguments(entry));
     command.add("--once");
-    // Give the timer the saved login's name, not its key, so a later 'sealift login' also applies.
+    // Refer to the saved login by name, so that the timer picks up a later 'sealift login'.
     boolean isLogin =
         contextName().isPresent() && !environment().containsKey(ClientSettings.ACCESS_KEY_ID);
     if (isLogin) {
@@ -315,7 +315,7 @@ public final class ImageFollowCommand extends ClientCommand {
     return found.stream().findFirst();
   }
 
-  /** Finds the settings that {@code --stop} removes: a timer's, or a past {@code --once} run's. */
+  /** Finds the saved settings for {@code --stop} to remove. They belong to a systemd timer, or to an earlier run with {@code --once}. */
   private Saved toStop(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Optional<Saved> saved = withTimer();
     if (saved.isPresent()) {

@@ -261,7 +261,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     return ImportResult.of(image, cluster, 0, true);
   }
 
-  /** Uploads the segments that the job lacks, and waits for its end. */
+  /** Uploads the missing segments, and waits for the import job to end. */
   private ImportResult upload(ApiClient client, List<HashedDisk> disks, ImportAnswer answer)
       throws IOException, InterruptedException, CommandFailure {
     resumable();
@@ -343,7 +343,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     }
   }
 
-  /** Prints the image id, with a label only on a terminal. */
+  /** Prints the image id: with a caption on a terminal, and bare for scripts. */
   private void printId(ImageId image) {
     printout.line((printsResultOnTerminal() ? "Image id: " : "") + image);
   }

@@ -191,7 +191,7 @@ public final class ImageServeCommand extends ClientCommand implements UsageAdvic
         && (!isPinned || named.digest().equals(other.digest()));
   }
 
-  /** Names an image's version, or only its name if all versions are served. */
+  /** Returns the image's display name: {@code web:7}, or just {@code web} if all versions are served. */
   private String words(ImageJson image) {
     return followsReleases(image) ? ImageNames.name(image) : ImageNames.version(image);
   }
@@ -208,7 +208,7 @@ public final class ImageServeCommand extends ClientCommand implements UsageAdvic
   }
 
   /**
-   * Blocks until a signal interrupts this thread. Announces a package upgrade that needs a restart.
+   * Blocks until a signal interrupts this thread. If the Sealift package is upgraded meanwhile, reports that the server needs a restart.
    */
   private void awaitStop(String serving) {
     try {

@@ -49,8 +49,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ImageSignCommand extends ClientCommand {
   /**
-   * Files below this size are checked for being an SSH key that the user has passed as the disk by
-   * mistake.
+   * A disk file below this size may be an SSH key passed by mistake, so its content is checked.
    */
   private static final int KEY_BYTES = 16 << 10;
 

@@ -76,8 +76,7 @@ final class ImportInput implements AutoCloseable {
   }
 
   /**
-   * Returns the file's local path, which a download has after {@link #fetch}, or the socket of an
-   * NBD export.
+   * Returns the local path of the input file or NBD socket. For a download, call {@link #fetch} first.
    */
   Path path() {
     if (file instanceof DiskInput.FromNbd export) {
@@ -112,7 +111,7 @@ final class ImportInput implements AutoCloseable {
     }
   }
 
-  /** Refuses a file that has changed since {@link #fetch}. Call it when the file is open. */
+  /** Refuses a file that has changed since {@link #fetch}. Call this method after opening the file. */
   void requireUnchanged() throws IOException, CommandFailure {
     if (checked.isPresent()
         && !DiskFile.Identity.of(checked.get().getKey()).equals(checked.get().getValue())) {

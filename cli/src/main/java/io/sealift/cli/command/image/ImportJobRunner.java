@@ -59,7 +59,7 @@ final class ImportJobRunner {
     }
   }
 
-  /** Cancels a job that cannot succeed. Returns the outcome in words. */
+  /** Cancels a job that cannot succeed. Returns a message that tells the user the outcome. */
   String cancel() throws InterruptedException {
     try {
       client.withTimeout(JobWatcher.START_TIMEOUT).call(JobApi.CANCEL_JOB.of(jobId));
@@ -71,7 +71,7 @@ final class ImportJobRunner {
     }
   }
 
-  /** Returns what to tell a user who leaves the job unfinished. */
+  /** Returns the message to print when the command exits before the job has finished. */
   String leave() {
     return "if nobody continues the import: " + program.command("job cancel", jobId);
   }

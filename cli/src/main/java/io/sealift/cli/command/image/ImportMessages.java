@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The lines that tell a user what the coordinator has decided about an import. */
+/** Builds the messages that explain the coordinator's response to an import request. */
 record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHintFormatter program) {
   /** Returns the name with its version, such as {@code web:7}. */
   String version() {

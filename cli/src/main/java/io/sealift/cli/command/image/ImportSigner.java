@@ -15,12 +15,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Signs one import. Only the coordinator knows the version's number and the boot facts that it
- * inherits, so it is asked first. The name and the digest are always the client's own, and each
- * signature is printed before it is sent. One thread uses it.
+ * Signs the version that an import creates. The version number and the inherited boot facts are fetched from the coordinator, but the name and the digest always come from the client. Each signature is printed before it is sent. Not thread-safe.
  */
 final class ImportSigner {
-  /** Limits signing attempts. Each concurrent import of the name can cost one attempt. */
+  /** The maximum number of signing attempts. A retry is needed whenever a concurrent import takes the version number. */
   private static final int MOST_TRIES = 10;
 
   private final ApiClient client;
@@ -78,8 +76,7 @@ final class ImportSigner {
   }
 
   /**
-   * Checks the data that the coordinator asks to sign after it has refused a signature: only the
-   * version number may change, and only upwards. Otherwise a compromised head office could collect
+   * Validates the coordinator's request to sign again: {@code next} must equal {@code refused}, except for a higher version number. Otherwise a compromised head office could collect
    * arbitrary signatures.
    */
   private PublisherStatement after(PublisherStatement refused, PublisherStatement next)

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Follows a version until its rule has brought it to all required regions.
+ * Watches a version until it has been replicated to all required regions.
  *
  * @param notes receives status messages for the user
  */
@@ -41,7 +41,7 @@ record VersionReleaseWatcher(
   private static final int VERSIONS = 100;
 
   /**
-   * Returns the version when it is released, or ready under a manual rule.
+   * Waits until the version is released, and returns it. If the replication rule requires a manual release, waits only until the version is ready.
    *
    * @throws CommandFailure if the version cannot be released without a user's action
    */

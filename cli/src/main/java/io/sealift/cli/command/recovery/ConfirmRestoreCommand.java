@@ -148,8 +148,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Waits until the sites that were suspended by the restore have reported their images. Until
-   * then, imports skip version numbers, because a site may have unknown versions.
+   * Waits until the given sites have reported their images after the restore. While a report is missing, imports leave a gap in the version numbers, to avoid reusing a number that only that site knows.
    */
   private RestoreJson awaitSites(ApiClient client, List<RegionId> suspended)
       throws IOException, InterruptedException {

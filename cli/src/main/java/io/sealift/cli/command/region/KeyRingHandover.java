@@ -25,8 +25,7 @@ import java.util.Optional;
  */
 record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key, String file) {
   /**
-   * Re-encrypts the region's newest key ring backup up to {@code at}. Without a time, it prefers a
-   * backup of the ring in use.
+   * Re-encrypts the region's newest key ring backup made no later than {@code at}. If {@code at} is empty, prefers a backup of the key ring that the region currently uses.
    */
   static KeyRingHandover of(BackupDownloader backups, RegionId region, Optional<Instant> at)
       throws IOException, InterruptedException, CommandFailure {
@@ -54,9 +53,8 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
     try {
       label = backups.open(chosen, content);
     } catch (IOException e) {
-      // Decryption has failed, usually because of a wrong recovery key, so report that if it
-      // applies. Checking earlier would reject a replaced recovery key that still opens this
-      // backup.
+      // Decryption failed, so check whether the recovery key is wrong. Do not check this earlier,
+// because an outdated recovery key can still decrypt an older backup.
       BackupDownloader unused = backups.requireCurrentKey();
       throw e;
     }

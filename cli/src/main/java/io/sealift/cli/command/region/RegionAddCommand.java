@@ -128,7 +128,7 @@ public final class RegionAddCommand extends ClientCommand {
     }
   }
 
-  /** Checks the account of {@code --images-of} before any change, so that a typo has no effect. */
+  /** Checks that the account in {@code --images-of} exists, before the command changes anything. */
   private void requireAccount(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (imagesOf != null && !imagesOf.equals(SiteApi.NewJoinToken.NO_ACCOUNT)) {
@@ -137,8 +137,7 @@ public final class RegionAddCommand extends ClientCommand {
   }
 
   /**
-   * Decrypts the key ring's backup before any change, so that a wrong key or a damaged backup has
-   * no effect.
+   * Decrypts the key ring's backup. Called first, so that a wrong key or a damaged backup fails the command before it changes anything.
    */
   private Optional<KeyRingHandover> openBackup(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {

@@ -48,7 +48,7 @@ public final class RegionHealthText {
     return name + (problem.isPresent() ? ", unavailable" : ", " + otherwise);
   }
 
-  /** Returns the free or total bytes of a store. Only a running agent knows them. */
+  /** Formats the free or total space of a region's store. Returns "unknown" if the region has no running agent. */
   public static String space(RegionJson region, long bytes) {
     if (region.agents() == 0) {
       return "unknown";

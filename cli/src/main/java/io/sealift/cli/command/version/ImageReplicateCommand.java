@@ -41,7 +41,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code image replicate}: sets, changes, shows or stops the replication rule of a name. */
+/** {@code image replicate}: sets, changes, shows or stops the replication rule of an image name. */
 @Command(
     name = "replicate",
     description = {

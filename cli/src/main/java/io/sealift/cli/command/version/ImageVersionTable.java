@@ -51,9 +51,8 @@ final class ImageVersionTable {
   private final List<Row> rows = new ArrayList<>();
 
   /**
-   * Collects the rows.
-   *
-   * @param region shows only this region, and only the versions that it has or waits for
+   * Creates the table for the versions of the given image names.
+ * @param region if present, limits the table to this region, and to the versions that are present or pending there
    */
   ImageVersionTable(List<NameJson> names, Optional<String> region) {
     this.names = List.copyOf(names);
@@ -72,8 +71,7 @@ final class ImageVersionTable {
   }
 
   /**
-   * Prints the table and its notes. A table that is too wide gets shorter labels, and then one
-   * column for all regions.
+   * Prints the table and its notes. If the table is too wide, shortens the labels. If that is not enough, merges the region columns into one.
    */
   void print(CommandOutput printout, Instant now) {
     int columns = printout.columns();
@@ -106,7 +104,7 @@ final class ImageVersionTable {
     return row.version().label().orElse("");
   }
 
-  /** Builds the table with a column for each region, or one summary column if none is given. */
+  /** Builds the table with a column for each region, or with one summary column if {@code regions} is empty. */
   private TerminalTable table(List<String> regions, Instant now, int labelLength) {
     List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
     head.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
@@ -137,7 +135,7 @@ final class ImageVersionTable {
     return new TerminalTable(head, lines);
   }
 
-  /** The space that the version takes in one region. Its copies differ only a little. */
+  /** Formats the version's stored size. One region's value is shown, because the size is nearly the same in all regions. */
   private static String stored(Row row) {
     return row.copies().values().stream()
         .flatMap(copy -> copy.storedBytes().stream())

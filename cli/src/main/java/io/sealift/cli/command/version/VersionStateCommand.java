@@ -125,8 +125,7 @@ public class VersionStateCommand extends ClientCommand {
   }
 
   /**
-   * Applies {@code withdraw} or {@code release} to a version that does not exist, for example a
-   * deleted version. This forbids or allows importing its content. Returns false for other
+   * Handles a version that no longer exists: {@code withdraw} forbids importing its content again, and {@code release} lifts that ban. Returns false for other
    * commands, or if the coordinator does not know the content.
    */
   private boolean changeDeleted(ApiClient client, String version)

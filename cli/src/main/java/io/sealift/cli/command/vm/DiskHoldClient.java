@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds and removes the holds of this machine's disks. A copy of a disk needs its own hold. */
+/** Adds and removes holds, which keep an image from being deleted while a linked disk on this machine needs it. A copied disk file needs its own hold. */
 record DiskHoldClient(ApiClient client) {
   /** Adds the disk's hold on its image. Idempotent. */
   HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
@@ -22,7 +22,7 @@ record DiskHoldClient(ApiClient client) {
   }
 
   /**
-   * Returns the image's holds that have this disk's id, or its host and path. They may belong to a
+   * Returns the holds on the disk's image that match the disk by id or by location (host and path). A matching hold may also belong to a
    * copy of the file, or to an earlier file at that path. Empty if the image is not found.
    */
   Optional<List<ImageHold>> of(VmDiskFile disk) throws IOException, InterruptedException {

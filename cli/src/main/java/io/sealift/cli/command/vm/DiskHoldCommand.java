@@ -50,7 +50,7 @@ public final class DiskHoldCommand extends ClientCommand {
   }
 
   /**
-   * Links the disk to the socket and the current copy of its version, and moves its hold. Safe to
+   * Points the disk's backing file to the given NBD socket, and to the region's current image of the same version. Moves the disk's hold to that image. Safe to
    * repeat after an interruption.
    */
   private VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)

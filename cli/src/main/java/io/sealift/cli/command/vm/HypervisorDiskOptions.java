@@ -40,7 +40,7 @@ record HypervisorDiskOptions(
     }
     if (isLinked) {
       // Pause the VM on I/O errors, so that it survives a restart of the image server. QEMU's NBD
-      // option reconnect-delay would do that, but libvirt drops it.
+      // option reconnect-delay would also work, but libvirt does not pass it on.
       settings.add("driver/@error_policy=stop");
       settings.add("driver/@rerror_policy=stop");
     }

@@ -111,7 +111,7 @@ record VmDiskFile(Path path, KeyFile content) {
             content.digest(),
             content.wrapped());
     Path file = keyFileOf(path);
-    // Keep unknown fields: a newer release may need them to open the disk.
+    // Keep unknown fields: a newer Sealift may need them to open the disk.
     AtomicFile.writePrivate(file, UnknownFields.keep(Files.readAllBytes(file), moved));
     return new VmDiskFile(path, moved);
   }
@@ -121,7 +121,7 @@ record VmDiskFile(Path path, KeyFile content) {
     return Directories.of(path).toRealPath().resolve(path.getFileName());
   }
 
-  /** Whether the disk has a backing file. It takes no lock, so a VM may run. */
+  /** Whether the disk has a backing file. Reads the file without locking it, so this is safe while a VM is running. */
   boolean isLinked() throws IOException, CommandFailure {
     // The qcow2 header begins with the magic number, the version and the offset of the backing
     // file's

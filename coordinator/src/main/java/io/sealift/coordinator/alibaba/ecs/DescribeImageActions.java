@@ -14,7 +14,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 
-/** {@code DescribeImages} and {@code DescribeImageFromFamily}. */
+/** Implements the ECS actions {@code DescribeImages} and {@code DescribeImageFromFamily}. */
 record DescribeImageActions(EcsActionContext services) {
   void addTo(RpcActionRegistrar actions) {
     actions

@@ -102,7 +102,7 @@ public record EcsActionContext(
         .orElseThrow(() -> unknown);
   }
 
-  /** Identifies a list, so that page tokens work only for the list that they were created for. */
+  /** Returns an identifier for a paged listing, so that its page tokens cannot be used with another listing. */
   static String listOf(String what, AccountId account, RegionId region) {
     return String.join("/", what, account.value(), region.value());
   }

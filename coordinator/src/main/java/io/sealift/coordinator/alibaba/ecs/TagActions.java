@@ -78,8 +78,7 @@ record TagActions(EcsActionContext services) {
     }
 
     /**
-     * Looks up the resources with the query's ids. A query without ids gets {@code own}: all of the
-     * account's resources in the region.
+     * Looks up the resources by the query's ids. If the query has no ids, returns {@code own}, which lists all of the account's resources in the region.
      */
     <E> Stream<E> of(List<E> own, Function<String, Optional<E>> find) {
       return ids.isEmpty()
@@ -322,8 +321,7 @@ record TagActions(EcsActionContext services) {
             given.required("ResourceGroupId")));
   }
 
-  // Reports an unknown region as one without resource groups, because the action has no error code
-  // for it.
+  // The error for an unknown region. The action has no code for that case, so it reports that the region has no resource groups.
   private static RpcException noGroups() {
     return new RpcException(
         403,

@@ -45,8 +45,7 @@ final class RotationInterval {
   }
 
   /**
-   * Returns an interval as its client wrote it, because Terraform would report any other spelling
-   * as a change.
+   * Returns a rotation interval in the client's original spelling, because Terraform would report any other spelling as a change.
    */
   static String text(long seconds, KeyProfile profile) {
     return profile.intervalText().filter(text -> seconds(text) == seconds).orElse(seconds + "s");
@@ -54,7 +53,7 @@ final class RotationInterval {
 
   /**
    * Stores the client's spelling of the rotation interval (such as {@code 365d}) with the key, so
-   * that later responses repeat it. Does nothing if they already would. Returns the key's id.
+   * that later responses repeat it. Does nothing if responses already use that spelling. Returns the key's id.
    */
   static CompletionStage<String> keepText(KmsActionContext services, RpcCall call, String keyId) {
     KeyProfile profile = services.read(state -> KeyProfile.of(state, new KeyId(keyId)));

@@ -27,7 +27,7 @@ public final class ActionSpec {
    */
   static final String LEGACY = "legacy";
 
-  /** The remark in the generated API reference for parameters that Alibaba Cloud does not have. */
+  /** The label that marks Sealift-only parameters in the generated API reference. */
   static final String ADDED = "added";
 
   static final int BODY_BYTES = 64 << 10;
@@ -101,12 +101,12 @@ public final class ActionSpec {
     return this;
   }
 
-  /** Adds a parameter without effect. If words are given, its value must be one of them. */
+  /** Declares a parameter that is accepted but ignored. If {@code words} is not empty, the value must be one of those words. */
   public ActionSpec ignored(String parameter, String why, String... words) {
     return add(new ParameterRule(parameter, new Ignored(Set.of(words)), why));
   }
 
-  /** Adds a parameter without effect that must be true or false. */
+  /** Declares a boolean parameter that is validated but ignored. */
   public ActionSpec ignoredFlag(String parameter, String why) {
     return ignored(parameter, why, "true", "True", "false", "False");
   }

@@ -13,12 +13,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The actions {@code TagResources}, {@code UntagResources} and {@code ListTagResources}, as the KMS
- * and ROS interfaces have them.
+ * The actions {@code TagResources}, {@code UntagResources} and {@code ListTagResources}, shared by Alibaba Cloud's KMS and ROS APIs.
  *
  * @param type the value of {@code ResourceType}
  * @param tagsOf returns the tags of a resource; throws if the caller has no such resource
- * @param answer returns the response with these tags
+ * @param answer builds the response from the listed tags
  */
 public record ResourceTagActions(
     String type,

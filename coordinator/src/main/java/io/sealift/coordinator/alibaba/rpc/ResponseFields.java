@@ -46,7 +46,7 @@ public final class ResponseFields {
     return this;
   }
 
-  /** Adds objects as {@code "names":{"name":[…]}}. */
+  /** Adds a list of objects, nested under the two given field names: {@code "names":{"name":[…]}}. */
   public ResponseFields list(String names, String name, Stream<ResponseFields> items) {
     ArrayNode list = node.putObject(names).putArray(name);
     items.forEach(item -> list.add(item.node));
@@ -63,7 +63,7 @@ public final class ResponseFields {
     return this;
   }
 
-  /** Adds texts as {@code "names":[…]}. */
+  /** Adds a field with a flat array of strings: {@code "names":[…]}. */
   public ResponseFields array(String names, Collection<String> items) {
     ArrayNode list = node.putArray(names);
     items.forEach(list::add);

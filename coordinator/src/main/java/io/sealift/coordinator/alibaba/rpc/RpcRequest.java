@@ -16,11 +16,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A request as it was received. Its parameters are decoded once, so the signed parameters are also
- * the used ones.
+ * An RPC request as it was received. Its parameters are decoded only once, so the signature check and the action see the same values.
  *
  * @param host the host name that the client used
- * @param head the part that a signature in the headers covers, with the parameters of the query
+ * @param head the data covered by a header-based signature, including the query parameters
  * @param form the parameters in the body
  */
 record RpcRequest(

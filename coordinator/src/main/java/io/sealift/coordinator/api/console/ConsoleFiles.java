@@ -120,7 +120,7 @@ final class ConsoleFiles {
   private static final String HTM = "/META-INF/resources/_static/htm/3.1.1/";
   private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
 
-  /** The libraries' resources by the names under which they are served. */
+  /** Maps the URL path of each JavaScript library to its class path resource. */
   private static final Map<String, String> LIBRARIES =
       Map.of(
           "lib/preact.js",

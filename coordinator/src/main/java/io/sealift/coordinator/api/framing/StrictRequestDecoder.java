@@ -15,9 +15,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 
 /**
- * Refuses requests that two HTTP parsers could end at different positions. Such requests allow
- * request smuggling. They contain folded lines or tabs in the head, which the library joins and
- * trims silently, or transfer encodings other than plain chunks. The server answers with status 400
+ * Prevents request smuggling by refusing requests with ambiguous framing. These are requests with folded lines or tabs in the head (which the HTTP library silently normalises), or with a transfer encoding other than {@code chunked}. The server answers with status 400
  * and closes the connection.
  *
  * <p>Confined to its connection's event loop.
@@ -41,8 +39,7 @@ public final class StrictRequestDecoder extends VertxHttpRequestDecoder {
         .replace(VertxHttpRequestDecoder.class, null, new StrictRequestDecoder(config));
   }
 
-  // Each call decodes bytes of a head or of a body, but never of both, because the library returns
-  // at the end of each.
+  // Each call decodes either header bytes or body bytes, never both, because the superclass returns at the boundary between them.
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> decoded)
       throws Exception {

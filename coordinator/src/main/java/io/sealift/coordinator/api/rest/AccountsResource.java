@@ -120,8 +120,7 @@ public record AccountsResource(
   }
 
   /**
-   * Builds the response with the secret. Runs before the key is saved, so that a failure cannot
-   * leave a key with a lost secret.
+   * Builds the response that reveals a new access key's secret. Runs before the key is saved, so that a failure here cannot leave a saved key with an undelivered secret.
    */
   private NewAccessKey shown(
       RestCall call, String account, AccessKey key, Optional<AccountId> producer) {

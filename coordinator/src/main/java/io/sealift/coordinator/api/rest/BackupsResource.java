@@ -84,8 +84,7 @@ public record BackupsResource(ClusterBackups backups) {
   }
 
   /**
-   * Sets the cluster's public recovery key. If there already is one, it must have signed the new
-   * key. The request is idempotent.
+   * Sets the cluster's public recovery key. A replacement key must be signed by the current key. The request is idempotent.
    */
   private CompletionStage<Response> setRecoveryKey(RestCall call) {
     call.requireAdministrator();

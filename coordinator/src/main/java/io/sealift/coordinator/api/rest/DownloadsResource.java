@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lets users read the disks of an own or shared image from an agent. */
+/** The REST endpoints that issue tickets for reading an image's disks from an agent. The caller must own the image or have received a share of it. */
 public record DownloadsResource(TransferTicketIssuer offers) {
   private static final String ID = "imageId";
 
@@ -35,7 +35,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Returns a ticket for each disk of an own or shared image. Agents accept tickets for 30 minutes.
+   * Returns a ticket for each disk of an image that the caller owns or that is shared with the caller. Agents accept tickets for 30 minutes.
    */
   private CompletionStage<Response> downloadImage(RestCall call) {
     call.requireNoBody();
@@ -44,8 +44,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
         call.read(
             state -> {
               Image image = visible(state, call, id);
-              // Require a usable image only if this copy will be read. A caller who has reported
-              // wrong bytes is redirected to another copy.
+              // Skip the usability check if the caller is redirected to another copy, which happens after the caller has reported corrupt data from this one.
               if (trusted(state, call, image).equals(image)) {
                 ImageUsabilityValidator.require(state, image);
               }
@@ -74,9 +73,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Reports that a region has sent bytes that do not match the digest. Afterwards your access key
-   * gets another copy of the image, if there is one. The region checks the disk, and its owner sees
-   * a problem.
+   * Reports that a region has sent bytes that do not match the digest. Later reads with your access key use another copy of the image, if there is one. The region checks the disk, and a problem is shown to the image's owner.
    */
   private CompletionStage<Response> reportMismatch(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
@@ -149,7 +146,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
    * Selects the copy to read, and returns its disks and the access rights on which their tickets
    * depend.
    *
-   * @param usual the copy that is read unless the caller has reported wrong bytes from it
+   * @param usual the default copy, which is used unless the caller has reported it as corrupt
    */
   private TransferTicketIssuer.Downloads disks(
       ClusterState state, RestCall call, Image image, Image usual) {

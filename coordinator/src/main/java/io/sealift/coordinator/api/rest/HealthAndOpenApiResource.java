@@ -27,7 +27,7 @@ public record HealthAndOpenApiResource(Supplier<Optional<String>> whyNotReady) {
         .open(SiteApi.OPENAPI, this::openapi);
   }
 
-  /** Answers as soon as the coordinator runs. */
+  /** Liveness check: succeeds as long as the coordinator is running. */
   private Response live(RestCall call) {
     return Response.ok(new StatusJson("live"));
   }

@@ -40,7 +40,7 @@ public final class HoldsResource {
         hold -> Response.ok(new HoldAdded(hold)));
   }
 
-  /** Removes a hold. The cluster cannot check whether its disk still needs the image. */
+  /** Removes a hold. The cluster cannot verify that the linked disk no longer needs the image. */
   private CompletionStage<Response> removeHold(RestCall call) {
     return call.send(
         new CatalogCommand.RemoveHold(

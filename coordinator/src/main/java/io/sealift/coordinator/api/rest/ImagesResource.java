@@ -126,7 +126,7 @@ public record ImagesResource(CatalogReader catalog) {
   }
 
   /**
-   * Repairs a damaged or lost image from a healthy copy. A repair that already runs is returned.
+   * Repairs a damaged or lost image from a healthy copy. If a repair is already running, returns that repair.
    */
   private CompletionStage<Response> repairImage(RestCall call) {
     return call.send(

@@ -89,7 +89,7 @@ public record JobsResource(
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  /** Copies an image or a snapshot to one or more regions, or answers 200 to a dry run. */
+  /** Copies an image or a snapshot to one or more regions. A dry run only checks the request, and returns status 200. */
   private CompletionStage<Response> createJob(RestCall call) {
     CopyRequest request = call.body(CopyRequest.class);
     if (request.dryRun().orElse(false)) {
@@ -146,8 +146,7 @@ public record JobsResource(
   }
 
   /**
-   * Streams the job's state as server-sent events: at each change, and at least once a second. The
-   * stream ends after the event in which the job has ended.
+   * Streams the job's state as server-sent events: at each change, and at least once a second. The stream closes after it has sent the job's final state.
    */
   private Response followJob(RestCall call) {
     CopyJobId id = jobId(call);

@@ -143,8 +143,7 @@ public record JoinResource(
   }
 
   /**
-   * Returns the id of the access key that the joining machine got through this join token. Empty if
-   * there is no such enabled key, or if {@code login} has neither its id nor its secret.
+   * Returns the id of the access key that was issued for this join token. Returns empty if that key is missing or disabled, or if {@code login} matches neither the key's id nor its secret.
    */
   private Optional<String> accessKeyId(
       RestCall call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
@@ -232,7 +231,7 @@ public record JoinResource(
         new CertificatesJson(certificates.authority().isPresent(), certificates.list()));
   }
 
-  /** Returns the certificates of the authority. A new site compares them with its token. */
+  /** Returns the certificates of the cluster's certificate authority. A new site verifies them against its join token. */
   private Response getAuthority(RestCall call) {
     return Response.ok(
         new AuthorityJson(

@@ -58,8 +58,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Image names are passed in the
- * query or the body, because paths allow only a few characters.
+ * The REST endpoints {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Image names are passed in the query or the body, because paths allow only a limited character set.
  */
 public record NamesResource(ImageNameReader names) {
 
@@ -137,8 +136,8 @@ public record NamesResource(ImageNameReader names) {
   }
 
   /**
-   * Lists the copies, releases and deletions that a rule causes. {@code before} lists the versions
-   * before the rule was saved, because saving it may already have released or deleted some.
+   * Lists the copies, releases and deletions that a replication rule causes.
+ * @param before the versions as they were before the rule was saved; saving it may already have released or deleted some of them
    */
   private ReplicationPlan plan(
       RestCall call, ClusterState state, ImageNameRecord wanted, List<Version> before) {
@@ -200,7 +199,7 @@ public record NamesResource(ImageNameReader names) {
         regionDeletions);
   }
 
-  /** Removes the replication rule of a name. All images stay, and waiting versions are released. */
+  /** Removes the replication rule of a name. All images are kept, and versions that were waiting for their copies are released. */
   private CompletionStage<Response> stopReplication(RestCall call) {
     String name = call.body(NameChoice.class).name();
     audit(call, name, NamesResource::newest);
@@ -219,8 +218,7 @@ public record NamesResource(ImageNameReader names) {
       return call.send(
           new ImageVersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
           version -> {
-            // Audits the version that the engine has chosen, because the latest may have moved
-            // meanwhile.
+            // Audit the version that the engine chose, because "latest" may have changed since.
             audit(call, version, NamesResource::named);
             return Response.ok(named(call, version.substring(0, version.lastIndexOf(':'))));
           });
@@ -228,8 +226,7 @@ public record NamesResource(ImageNameReader names) {
   }
 
   /**
-   * Adds a publisher's signature to a version. A rule that waits for it then copies and releases
-   * the version.
+   * Adds a publisher's signature to a version. If a replication rule was waiting for this signature, the version is now copied and released.
    */
   private CompletionStage<Response> signVersion(RestCall call) {
     VersionSignature body = call.body(VersionSignature.class);
@@ -249,7 +246,7 @@ public record NamesResource(ImageNameReader names) {
   }
 
   /**
-   * Adds the versions and images that a reference such as {@code web:7} means to the audit record.
+   * Resolves an image reference such as {@code web:7}, and adds the matching versions and images to the audit record.
    */
   static void audit(RestCall call, String text, Function<ImageReference, Stream<Version>> chosen) {
     Map<Integer, List<String>> images = new HashMap<>();
@@ -284,7 +281,7 @@ public record NamesResource(ImageNameReader names) {
     return reference.number().isEmpty() ? reference.named().latest().stream() : all(reference);
   }
 
-  /** Returns the named version, or all versions of a bare name. */
+  /** Returns the version that the reference selects, or all versions if it is only an image name. */
   private static Stream<Version> all(ImageReference reference) {
     return reference
         .named()

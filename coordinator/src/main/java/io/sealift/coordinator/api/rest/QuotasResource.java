@@ -13,11 +13,11 @@ import io.sealift.protocol.api.AccountApi.UsageListJson;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/usage}, and the quotas of accounts. */
+/** The REST endpoints for storage usage ({@code /v1/usage}) and account quotas. */
 public final class QuotasResource {
 
   /**
-   * @param account by default, all accounts for an administrator, and the own account for others
+   * @param account the account to show. By default, administrators see all accounts, and other callers see their own
    */
   private record UsageQuery(Optional<AccountId> account, Optional<RegionId> region) {}
 

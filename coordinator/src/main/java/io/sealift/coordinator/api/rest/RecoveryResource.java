@@ -65,8 +65,7 @@ public final class RecoveryResource {
   }
 
   /**
-   * Accepts that the region's missing key ring, or the keys missing from its outdated key ring, are
-   * lost.
+   * Confirms the permanent loss of the region's key ring or, if the ring is only outdated, of its missing keys.
    */
   private CompletionStage<Response> acceptKeyRing(RestCall call) {
     call.requireAdministrator();

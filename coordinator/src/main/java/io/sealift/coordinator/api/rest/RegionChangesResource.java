@@ -33,7 +33,7 @@ public record RegionChangesResource(KafkaAccessProvisioner topics) {
         .delete(RegionApi.REMOVE_REGION, this::removeRegion, RemovalQuery.class);
   }
 
-  /** Adds a region with its topics and access rules. An existing region is no error. */
+  /** Adds a region, with its Kafka topics and ACLs. Succeeds if the region already exists. */
   private CompletionStage<Response> addRegion(RestCall call) {
     call.requireAdministrator();
     RegionId id = call.body(NewRegion.class).region();

@@ -48,7 +48,7 @@ public record TransferTicketIssuer(
   /**
    * A disk to upload, and the segments that are already uploaded.
    *
-   * @param base an older version in the region
+   * @param base an older snapshot in the region, which the upload can reuse
    */
   record Upload(
       SnapshotGeometry geometry,

@@ -37,7 +37,7 @@ public final class AgentRoster {
   /** The upper limit of a region's slots: the maximum number of agents, each with 16 slots. */
   private static final int MOST_SLOTS = 16 * AgentRegistry.MOST_OF_REGION;
 
-  /** A period in which the agents of a region were heard without a break. */
+  /** A period of uninterrupted contact with a region's agents. */
   private record ContactPeriod(Instant since, Instant last) {}
 
   /** An agent's last registration, with the time at which it expires. */
@@ -49,7 +49,7 @@ public final class AgentRoster {
     long slots;
     long freeSlots;
 
-    /** How often an agent has joined, left or fallen silent. */
+    /** The number of times that an agent has joined, left or stopped reporting. */
     long moves;
 
     /** The last time when no slot was free. */
@@ -90,8 +90,7 @@ public final class AgentRoster {
   private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
 
   /**
-   * Returns the regions that have agents. A region that has lost its last agent is returned once
-   * more.
+   * Returns the regions that have agents. After a region loses its last agent, one more call still includes that region.
    */
   public List<RegionId> regions(Instant time) {
     List<RegionId> all = List.copyOf(withAgents);
@@ -173,8 +172,7 @@ public final class AgentRoster {
   }
 
   /**
-   * Whether an agent of the region runs, or has only just fallen silent. A decision that cannot be
-   * undone must not take a short stall for a dead machine.
+   * Whether the region has an agent that is running or stopped reporting only recently. Irreversible decisions use this check, so that they do not mistake a short stall for a dead machine.
    */
   public boolean mayHaveAgent(RegionId region, Instant time) {
     return agents(region, time) > 0 || !at(region, time).stalled.isEmpty();
@@ -185,8 +183,7 @@ public final class AgentRoster {
   }
 
   /**
-   * Returns a number that grows whenever the number of the region's agents changes, also if it soon
-   * changes back.
+   * Returns a counter that increases whenever the number of the region's agents changes. It lets callers detect even a change that was quickly reversed.
    */
   public long membershipChanges(RegionId region, Instant time) {
     return at(region, time).moves;
@@ -198,15 +195,14 @@ public final class AgentRoster {
   }
 
   /**
-   * Whether the region has had free slots since {@code start}. An agent that starts registers free
-   * slots before it takes its first task.
+   * Whether the region has had free slots continuously since {@code start}. Free slots right now prove little, because a newly started agent reports them before it takes its first task.
    */
   public boolean isFreeSince(RegionId id, Instant start, Instant time) {
     RegionAgents region = at(id, time);
     return region.freeSlots > 0 && region.full.isBefore(start);
   }
 
-  // The sum is limited, because an agent may report any number.
+  // Caps a total of slot counts, because an agent could report arbitrarily large values.
   private static int limited(long sum) {
     return (int) Math.max(0, Math.min(MOST_SLOTS, sum));
   }

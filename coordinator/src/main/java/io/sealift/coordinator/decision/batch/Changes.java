@@ -131,7 +131,7 @@ public final class Changes {
     redispatched = mark.redispatched();
   }
 
-  /** Starts the next batch, after the journal has stored everything so far. */
+  /** Clears the collected changes for the next batch. Call this after they have been appended to the journal. */
   public void appended() {
     List.of(log, tasks, directedJobs, events, moves, archived, renewed).forEach(List::clear);
     eventCauses.clear();
@@ -204,7 +204,7 @@ public final class Changes {
     state.apply(key, after.orElse(null));
   }
 
-  /** Journals the task and publishes it. */
+  /** Writes the task to the journal, and publishes it to the agents. */
   public void dispatch(CopyTask task) {
     put(task);
     tasks.add(task);
@@ -213,7 +213,7 @@ public final class Changes {
     }
   }
 
-  /** Sends the job's directives to all agents, as they are at the end of the batch. */
+  /** Schedules the job's directives to be sent to all agents. The directives reflect the job's state at the end of the batch. */
   public void sendDirectives(CopyJobId jobId) {
     directedJobs.add(jobId);
   }
@@ -223,14 +223,13 @@ public final class Changes {
     cause.ifPresent(trace -> eventCauses.put(event.id(), trace));
   }
 
-  /** Adds data to the first event since the savepoint, which must exist. */
+  /** Adds data to the first event emitted after the savepoint. There must be such an event. */
   public void addToFirstEvent(Savepoint since, Map<String, Object> data) {
     events.set(since.events(), events.get(since.events()).with(data));
   }
 
   /**
-   * Announces to agents that each {@link AccessRight} of the entity is valid. Agents may still
-   * remember a revocation that the journal has lost.
+   * Announces to agents that each {@link AccessRight} of the entity is valid. This overrides any revocation that agents still remember but that the journal has lost.
    */
   public void renewRights(Entity entity) {
     renewed.addAll(entity.rights());

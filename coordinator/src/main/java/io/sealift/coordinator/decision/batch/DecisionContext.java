@@ -8,7 +8,7 @@ import java.time.Instant;
  * Everything that a decision may read or change. It includes the time and the source of ids, so
  * that a simulation can repeat each decision. Confined to the engine's thread.
  *
- * @param signatures recognises what the coordinators of this cluster have signed
+ * @param signatures verifies signatures made by this cluster's coordinators
  * @param now the time of day, which users see. Waits and deadlines use {@link Changes#time}
  */
 public record DecisionContext(

@@ -9,11 +9,10 @@ import java.util.List;
  * The limits for the engine's decisions.
  *
  * @param maxTargets targets per request
- * @param runningPerAccountAndRegion targets that run at once. The others wait.
+ * @param runningPerAccountAndRegion the maximum number of concurrently running targets per account and region
  * @param archiveAfter jobs and operations move to the archive this long after their end
  * @param catalog settings and limits for images and copies
- * @param knownRegions the regions that the coordinator knows without the journal: removed regions,
- *     then configured ones
+ * @param knownRegions the regions known from local files: the removed regions, followed by the configured ones
  */
 public record EnginePolicy(
     int maxTargets,
@@ -67,7 +66,7 @@ public record EnginePolicy(
    */
   public static final int ARCHIVED_AT_ONCE = 100;
 
-  /** The maximum number of expired command results and request tokens that one decision removes. */
+  /** The maximum number of expired command results and request tokens to remove per decision. */
   public static final int EXPIRED_AT_ONCE = 1_000;
 
   /**

@@ -53,7 +53,7 @@ public final class EngineTime {
   /**
    * Returns the current time.
    *
-   * @param nanos the current value of the same monotonic clock
+   * @param nanos the current value of the monotonic clock that was used to create this instance
    * @param hears whether Kafka answers; the clock stands still while it does not
    */
   public Instant at(long nanos, boolean hears) {

@@ -133,7 +133,7 @@ public record JobEventFactory(IdSource ids, Instant now) {
   }
 
   /**
-   * Builds the event about a version, with the name's latest version after the change.
+   * Builds the event for a version change. The event also states which version is now the latest.
    *
    * @param change {@code ready}, {@code released}, {@code withdrawn} or {@code deleted}
    * @param lastImage for a deleted version, the last image that it had
@@ -174,8 +174,7 @@ public record JobEventFactory(IdSource ids, Instant now) {
   }
 
   /**
-   * Builds the event about a changed share. If the share is of one image, that image must still be
-   * in the state.
+   * Builds the event for a changed share. If the share refers to a single image, that image must still exist in {@code state}.
    */
   public JobEventMessage share(String change, ClusterState state, Share share) {
     Share.Subject subject = share.subject();

@@ -33,10 +33,10 @@ public final class TaskLiveness {
    * The published tasks of a region. A task that ended is removed lazily, when it is next checked.
    */
   private static final class RegionTasks {
-    /** Tasks that no agent has reported, by the time of their publication. */
+    /** Published tasks that no agent has reported on yet, ordered by publication time. */
     final NavigableSet<TimestampedId<TaskId>> waiting = new TreeSet<>();
 
-    /** Tasks with an attempt, by the time of its last report. */
+    /** Running tasks, ordered by the time of their last report. */
     final NavigableSet<TimestampedId<TaskId>> running = new TreeSet<>();
 
     /** The publication time of the newest task that an agent has started. */
@@ -115,7 +115,7 @@ public final class TaskLiveness {
             new TaskHeartbeat(sign.region(), sign.at(), Math.max(sign.bytesDone(), bytes)));
   }
 
-  /** Returns the most plain bytes that an attempt has finished since the task was published. */
+  /** Returns the task's progress in plain bytes: the highest value reported by any attempt since the task was published. */
   public long bytesDone(TaskId id) {
     @Nullable TaskHeartbeat sign = signs.get(id);
     return sign == null ? 0 : sign.bytesDone();
@@ -129,10 +129,9 @@ public final class TaskLiveness {
   }
 
   /**
-   * Returns the tasks that were last reported before this time.
+   * Returns the region's running tasks that have not reported since {@code time}.
    *
-   * @param listening since when the region's agents have been heard without a break. A task that
-   *     was last heard earlier is handled like one that no agent has started.
+   * @param listening the start of uninterrupted contact with the region's agents. A task that last reported before this instant is treated as not started.
    */
   public List<CopyTask> silent(ClusterState state, RegionId id, Instant listening, Instant time) {
     List<CopyTask> silent = new ArrayList<>();
@@ -171,8 +170,7 @@ public final class TaskLiveness {
   }
 
   /**
-   * Returns the task with the id in {@code last}, unless it has ended, waits for a retry, or was
-   * published again after the time in {@code last}.
+   * Looks up the task {@code last.id()}. Returns empty if the task has ended, is waiting for a retry, or was published again after {@code last.at()}.
    */
   private static Optional<CopyTask> published(ClusterState state, TimestampedId<TaskId> last) {
     return state

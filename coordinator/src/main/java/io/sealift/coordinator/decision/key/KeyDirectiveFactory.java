@@ -37,7 +37,7 @@ public final class KeyDirectiveFactory {
         state.all(KeyRingRecord.class, KeyRingRecord.KIND));
   }
 
-  /** Returns the directives that a batch has changed. */
+  /** Returns updated directives for the encryption keys and key rings affected by this batch. */
   public static List<DirectiveMessage> changed(Changes changes) {
     ClusterState state = changes.state();
     Map<String, Optional<KeyRingRecord>> before =
@@ -54,9 +54,7 @@ public final class KeyDirectiveFactory {
                 keys.add(changed);
               } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
                 rings.add(ring);
-                // Resend the directives of all keys only if givenUpAt has changed, the only field
-                // of the ring that they contain. A site could cause a flood by changing other
-                // fields.
+                // Resend all key directives only if givenUpAt changed; they contain no other key ring field. Otherwise a site could cause a flood of directives by changing other fields.
                 if (!before
                     .getOrDefault(key, Optional.empty())
                     .map(KeyRingRecord::givenUpAt)
@@ -72,8 +70,7 @@ public final class KeyDirectiveFactory {
   }
 
   /**
-   * Returns the Kafka record keys of the directives to delete, one for each encryption key that the
-   * batch has removed.
+   * Returns the Kafka record keys of obsolete directives: one for each encryption key removed in this batch.
    */
   public static Stream<String> removed(Changes changes) {
     return changes

@@ -22,8 +22,7 @@ import java.util.Optional;
  */
 public record KeyReportDecider(DecisionContext context) implements Decider {
   /**
-   * The maximum number of keys that belong to a region instead of an account. A region needs only a
-   * few, but an agent could report keys that do not exist.
+   * The maximum number of keys owned by a region rather than by an account. A region needs only a few; the limit protects against an agent that reports fake keys.
    */
   private static final int MOST_OWN_KEYS = 100;
 
@@ -65,8 +64,7 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records a key that an agent has reported outside any operation. Only a rebuild adds the keys of
-   * customers.
+   * Records a key that an agent has reported outside any operation. An unknown customer key is ignored, because only a rebuild may add one.
    */
   void learn(KeyDescription key) {
     Optional<RegionKey> known = state().key(key.keyId());
@@ -104,8 +102,7 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records that a key ring has destroyed a key. Its images stay, and show that their key is
-   * missing.
+   * Records that a key was destroyed in its key ring. Images encrypted with the key are kept, and are shown as "key missing".
    */
   void destroyed(RegionKey key) {
     KeyId id = key.description().keyId();

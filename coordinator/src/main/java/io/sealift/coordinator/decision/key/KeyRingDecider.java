@@ -24,8 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides which key ring belongs to a region: the first one that an agent reports. Records whether
- * the agents have it, and which keys it lacks.
+ * Binds each region to the first key ring that one of its agents reports. Also records whether that key ring later goes missing or lacks keys.
  */
 public record KeyRingDecider(DecisionContext context) implements Decider {
   public void checked(KeyRingChecked report) {

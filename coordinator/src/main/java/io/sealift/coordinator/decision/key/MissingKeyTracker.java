@@ -18,8 +18,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Keeps a region's {@link MissingStoreKeys}: the ring is outdated while the store needs a key or
- * version that it lacks.
+ * Maintains a region's {@link MissingStoreKeys}: the keys and key versions that stored snapshots need but that are missing from the key ring. While any are missing, the key ring counts as outdated.
  */
 public record MissingKeyTracker(Changes changes, RegionId region) {
   /**
@@ -50,8 +49,7 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
   }
 
   /**
-   * Whether an administrator accepted the loss of the key ring before any rebuild had found out
-   * which keys the store's snapshots need.
+   * Whether the key ring was declared lost before any rebuild had determined which keys the stored snapshots need.
    */
   private boolean wasGivenUpUnread() {
     ClusterState state = changes.state();
@@ -115,8 +113,7 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
   }
 
   /**
-   * Whether a newer copy of the key ring could contain this version of the key, which the journal
-   * does not know yet. False for the region's own keys, which have only one version.
+   * Whether this key version is unknown to the journal but could exist in a newer copy of the key ring. Always false for region-owned keys, which have only one version.
    */
   private boolean mayGet(RegionKey key, int version) {
     return key.description().region().equals(region)

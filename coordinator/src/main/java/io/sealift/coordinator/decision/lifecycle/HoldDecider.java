@@ -56,7 +56,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
    * Removes a hold, and returns its id.
    *
    * @throws RefusedException if the account has no such image, with {@code NOT_FOUND} for an
-   *     unknown hold, or with {@code NOT_PERMITTED} if a scoped access key did not add the hold
+   *     unknown hold, or with {@code NOT_PERMITTED} if the caller's access key is scoped and is not the key that added the hold
    */
   public String remove(AccountId account, CatalogCommand.RemoveHold request) {
     Image image = own(account, request.imageId());
@@ -80,7 +80,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
               hold.holdId());
     }
     end(hold);
-    // A failed and replaced copy is kept only for its holds, so delete it with the last hold.
+    // A failed copy that has been replaced is kept only while it has holds, so delete it when the last hold is removed.
     if (!image.isFinished()
         && Hold.on(state(), image.imageId()).isEmpty()
         && new ImageVersions(state(), image.version().nameId()).replacement(image).isPresent()) {

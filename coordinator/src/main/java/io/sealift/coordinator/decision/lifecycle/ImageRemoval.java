@@ -11,7 +11,7 @@ import io.sealift.model.SnapshotId;
 import java.util.List;
 import java.util.Optional;
 
-/** Removes images from the journal. The caller has checked the {@link DeletionValidator}. */
+/** Removes images from the journal. The caller must first validate the deletion with {@link DeletionValidator}. */
 public record ImageRemoval(DecisionContext context) implements Decider {
   public void delete(Image image, CatalogCommand.SnapshotRetention snapshots) {
     List<SnapshotId> unused =

@@ -42,8 +42,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides an import in one step. So a client can repeat its request after any interruption, and two
- * clients with one file get one version.
+ * Decides an import request atomically. A client can therefore safely retry after any interruption, and two clients importing the same file get the same version.
  */
 public final class ImportDecider implements Decider {
   /** An import without progress for this time has probably lost its client. */
@@ -71,7 +70,7 @@ public final class ImportDecider implements Decider {
    *
    * @throws RefusedException with {@code IMPORT_RUNNING} while another client imports the same
    *     build, with {@code TOKEN_REUSED} if the token belongs to another request, or if the request
-   *     breaks a rule of imports or copies
+   *     fails import or copy validation
    */
   public ImportAnswer decide() {
     Optional<CopyJobId> earlier = jobs().findByToken(account, request.requestToken(), request);
@@ -149,9 +148,7 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Refuses this import while {@code rival}, a concurrent import of the same file, still makes
-   * progress. So two CI jobs that import one file create only one version, even with different
-   * labels or regions.
+   * Refuses this import if {@code rival}, a concurrent import of the same file, is still making progress. This way, two CI jobs importing the same file create only one version, even with different labels or regions.
    */
   private void requireAbandoned(Image rival) {
     TargetId id = new TargetId(rival.jobId(), rival.region());
@@ -217,8 +214,7 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Answers a repeated request with the job that its token has created. If that job is an upload,
-   * the request continues it.
+   * Answers a retried import request with the job that was created for the same request token. If that job is an upload, the upload is resumed.
    */
   private ImportAnswer repeated(ImportVersionMatcher comparison, CopyJobId job) {
     boolean isCopy = state().job(job).filter(known -> known.kind() == JobKind.COPY).isPresent();

@@ -224,7 +224,7 @@ public record JobControl(DecisionContext context) implements Decider {
     changes().sendDirectives(job.jobId());
   }
 
-  /** Returns the snapshot that a job tried to repair, if no other job has tried since then. */
+  /** Returns the snapshot that this job tried to repair. Refuses the command if a later repair has started, or if no repair is needed any more. */
   private SnapshotId broken(CopyJob job) {
     return state()
         .references()

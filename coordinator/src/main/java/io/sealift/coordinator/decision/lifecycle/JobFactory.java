@@ -78,7 +78,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     return job;
   }
 
-  /** Adds a target that is available at once, because the image is in its region. */
+  /** Adds a target that is available immediately, because the target region already has the image. */
   private void addPresent(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
     Image image = wanted.existing().orElseThrow();
     TargetCopy target =
@@ -197,7 +197,7 @@ public record JobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Deletes a failed or lost image that a new one replaces, unless a linked disk still needs it.
+   * Deletes a failed or lost image to make way for its replacement, unless a linked disk still needs the old image.
    */
   void replace(Image vacant) {
     if (Hold.on(state(), vacant.imageId()).isEmpty()) {
@@ -242,8 +242,7 @@ public record JobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Gives the name, description and tags of the request to the snapshot, because there is no image
-   * to hold them.
+   * Stores the requested name, description and tags on the snapshot itself, because a snapshot copy has no image.
    */
   private void describe(SnapshotId snapshotId, CopyPlan.Target wanted) {
     Image.Attributes attributes = wanted.attributes();

@@ -54,8 +54,7 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Starts another rebuild if an earlier one has skipped snapshots because of a key that is usable
-   * now.
+   * Starts another rebuild if an earlier one skipped snapshots because their key was unusable, and that key has since become usable.
    */
   public void retryUnreadSnapshots(RegionId region) {
     ClusterState state = state();

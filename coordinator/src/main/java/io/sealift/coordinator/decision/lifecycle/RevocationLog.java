@@ -32,14 +32,14 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records that a version was withdrawn, or that its withdrawal ends. The version must be in the
+   * Records that a version was withdrawn, or that it was reinstated. The version must be in the
    * withdrawn state during the call.
    */
   public void version(VersionId id, boolean revoked) {
     for (ImageNameRecord.WithdrawnBuild withdrawn :
         ImageNameRecord.of(state(), id.nameId()).withdrawn()) {
       if (withdrawn.number() == id.number()) {
-        // Always hashes version number 1, because a withdrawal covers the build under any number.
+        // Hash with a fixed version number (1), because a withdrawn build stays withdrawn under any version number.
         byte[] statement =
             id.nameId()
                 .version(1)

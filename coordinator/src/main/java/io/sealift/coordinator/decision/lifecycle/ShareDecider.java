@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the commands about shares, and emits an event for each change. The removal of a share is
- * refused if the account could still see one of the images through a wider share.
+ * Decides the commands about shares, and emits an event for each change. Refuses to remove a share if a broader share would still give the receiver access to one of its images.
  */
 public record ShareDecider(DecisionContext context) implements Decider {
   /**
@@ -46,7 +45,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
     Subject subject = version.map(Subject::of).orElse(Subject.of(named.id()));
     List<Image> images =
         state().names().coveredBy(subject).flatMap(id -> state().image(id).stream()).toList();
-    // Removal cascades: from a name to the shares of its versions, and to those of their images.
+    // Unsharing an image name also unshares its versions and their images.
     command.remove().forEach(name -> remove(subject, name));
     images.forEach(image -> changeImage(image, List.of(), command.remove()));
     for (String name : command.add()) {
@@ -78,8 +77,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Adds and removes the shares of one image, and returns the image's id. A request that names no
-   * account changes nothing, in any state of the image.
+   * Adds and removes the shares of one image, and returns the image's id. A request without accounts is a no-op, regardless of the image's state.
    *
    * @throws RefusedException if {@link ImageChangeValidator#checkShare} refuses the request
    */
@@ -132,8 +130,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Ends those shares of a name that no longer cover any image. No list shows them, and they would
-   * cover a later image of the same name.
+   * Removes an image name's shares that no longer cover any image. Otherwise they would be invisible in listings, yet give access to future images of that name.
    */
   void endUnused(ImageNameId nameId) {
     Share.withSuspended(state(), Subject.of(nameId)).stream()
@@ -149,7 +146,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
     Share.withSuspended(state(), Subject.of(imageId)).forEach(this::end);
   }
 
-  /** Ends a share, also a suspended one. */
+  /** Removes a share, even if it is suspended. */
   public void end(Share share) {
     changes().remove(share.key());
     changes().remove(new SuspendedRight.SuspendedShare(share).key());

@@ -42,8 +42,7 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Replaces a broken snapshot in all images with {@code made}, the result of its repair, which
-   * inherits the name and the metadata.
+   * Replaces a broken snapshot with the repaired snapshot {@code made} in all images. The repaired snapshot inherits the name and metadata.
    */
   void repaired(Snapshot broken, Snapshot made) {
     SnapshotId id = made.snapshotId();
@@ -64,8 +63,7 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Removes the {@link DigestMismatch} reports about a snapshot that is healthy again. They include
-   * those about the image's other disks, because a failed task does not always name one disk.
+   * Removes the {@link DigestMismatch} reports about a snapshot that is healthy again. Also removes the reports about the other disks of its images, because a failed task cannot always identify the faulty disk.
    */
   private void cured(SnapshotId id) {
     Stream.concat(Stream.of(id), imagesOf(id).stream().flatMap(image -> image.snapshots().stream()))
@@ -78,8 +76,7 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Puts a finished snapshot with the same plain bytes in place of another one, in all images. The
-   * old snapshot stays.
+   * Replaces a snapshot in all images that use it. The replacement must be finished and have the same plain bytes. The old snapshot is not deleted.
    */
   public void replace(SnapshotId old, SnapshotId replacement) {
     for (Image image : imagesOf(old)) {
@@ -95,15 +92,14 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Returns the finished images that use the snapshot. Images that could not be created are
-   * omitted, although they still list their snapshots: only a rebuild can recover them.
+   * Returns the finished images that use the snapshot. Failed images are omitted even if they still list the snapshot, because only a rebuild can recover them.
    */
   private List<Image> imagesOf(SnapshotId id) {
     ClusterState state = state();
     return state.imagesOf(id).filter(Image::isFinished).toList();
   }
 
-  /** Journals a finished image with the status of its worst disk. */
+  /** Sets a finished image's status to the worst status among its disks, and writes it to the journal. */
   public void updateImageStatus(Image image) {
     List<Snapshot.Status> disks =
         image.snapshots().stream()

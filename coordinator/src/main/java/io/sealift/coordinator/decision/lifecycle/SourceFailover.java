@@ -84,7 +84,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
   private List<Snapshot> candidates(TargetCopy target, SnapshotId id) {
     RegionId to = target.region();
     Snapshot disk = state().snapshot(id).orElseThrow();
-    // Only the account's own copies count, because a copy of a shared image stays in its region.
+    // Consider only the account's own copies: a shared image may not be copied across regions.
     return state()
         .health()
         .copiesOf(disk, Snapshot.Status.AVAILABLE)
@@ -101,7 +101,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
         .toList();
   }
 
-  /** Journals the sources of a target's disks, and returns the changed target. */
+  /** Records in the journal which source snapshot each of the target's disks is copied from, and returns the updated target. */
   TargetCopy read(TargetCopy target, List<Snapshot> sources) {
     for (int i = 0; i < sources.size(); i++) {
       Snapshot disk = state().snapshot(target.snapshots().get(i)).orElseThrow();
@@ -149,8 +149,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
   }
 
   /**
-   * After an import has finished, selects a base for the region's running copies that have none,
-   * because they may be able to reuse the imported image.
+   * After an import has finished, looks for a base (a similar image to reuse) for each running copy in the region that lacks one. The imported image may now qualify.
    */
   void imported(TargetCopy done) {
     for (TargetCopy copy :

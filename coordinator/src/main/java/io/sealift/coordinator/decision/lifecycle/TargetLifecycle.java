@@ -47,7 +47,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     imageStatus(target, ImageStatus.CREATING);
   }
 
-  /** Starts copying or uploading segments. The target has its data keys. */
+  /** Starts copying or uploading the target's segments. Its data keys must already have been created. */
   public void create(TargetCopy target) {
     TargetCopy creating = move(target, new TargetState.Creating(now()));
     if (state().job(target.jobId()).flatMap(CopyJob::maxBytesPerSecond).isPresent()) {
@@ -58,8 +58,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Starts writing the manifests of a copy when no segment is missing. An import continues only
-   * when its user completes it.
+   * Starts writing a copy's manifests once all its segments are stored. Does nothing for an import, which the user must complete explicitly.
    */
   public void commitIfComplete(TargetCopy target) {
     boolean copying = target.state() instanceof TargetState.Creating && !target.imported();
@@ -90,7 +89,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
   }
 
-  /** Replaces a target's tasks after a change of its source, which may list further segments. */
+  /** Replaces a target's tasks after it has switched to another source. If the new source lists additional segments, a target that was already committing goes back to copying. */
   void sourceChanged(TargetCopy target) {
     dropTasks(target.id());
     if (target.state() instanceof TargetState.Committing
@@ -150,14 +149,14 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
-      // A source that has now sent the right bytes is trusted again.
+      // Trust the source snapshot again, because it has now sent correct data.
       made.source().ifPresent(from -> changes().remove(target.reporter().key(from.snapshotId())));
       state().references().replacedBy(made).ifPresent(broken -> swap(broken, made));
     }
     evaluateJob(target.jobId());
   }
 
-  /** Puts the durable result of a repair in place of the broken snapshot, which is then deleted. */
+  /** Replaces a broken snapshot with the snapshot that its repair has created, and deletes the broken one. */
   private void swap(Snapshot broken, Snapshot made) {
     health().repaired(broken, made);
     discard(broken.region(), broken.snapshotId());
@@ -168,9 +167,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Fails a target, unless its region awaits its comparison. After a restore, the target may have
-   * succeeded long ago. So it stays open until its region is compared, and its rights are checked
-   * again then.
+   * Fails a target, unless its region still awaits its comparison after a restore. In that case the target may have succeeded after the backup was taken, so it stays open. Its permissions are checked again after the comparison.
    */
   public void fail(TargetCopy target, FailureCode code, String reason) {
     if (!isHeld(target)) {
@@ -195,8 +192,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
-      // Refuse to cancel: the comparison after the restore has already counted some disks, and
-      // deleting them would keep it from recovering the whole image.
+      // Refuse to cancel: the post-restore comparison has already counted some of the disks, and could not recover the image if they were deleted.
       throw RefusedException.conflict(
           "region", "%s: %s; try again later".formatted(target.region(), Restore.WAITS));
     }
@@ -249,9 +245,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
 
   /**
    * Removes a snapshot and its segments from the journal, and has their files deleted from the
-   * store. The files of a lost snapshot are not deleted: users remove its record because they
-   * believe that the data is gone. If the data is still there, a rebuild must find it. The same
-   * holds for a snapshot that may have been finished after a restored backup.
+   * store. The files are kept in two cases, so that a rebuild can still recover them: if the snapshot is considered lost (its data may turn up again), or if it may have been finished after the restored backup was taken.
    */
   public void discard(RegionId region, SnapshotId snapshotId) {
     state()
@@ -299,7 +293,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     return moved;
   }
 
-  /** Journals a new operation. Its task is published at once, but a verification is queued. */
+  /** Writes a new operation to the journal, and publishes its task. A verification is queued instead of starting immediately. */
   public void startOperation(Operation operation) {
     changes().put(operation);
     if (!operation.readsImage()) {

@@ -191,7 +191,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
           new MissingRight(
               FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
     }
-    // A damaged source can serve a repair, which needs only the blocks that its own snapshot lacks.
+    // A repair may use a damaged source, because it fetches only the blocks that it must replace.
     if (source.get().status() == Snapshot.Status.DAMAGED && job.kind() != JobKind.REPAIR) {
       return Optional.of(
           new MissingRight(

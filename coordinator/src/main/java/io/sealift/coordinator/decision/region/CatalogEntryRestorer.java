@@ -147,7 +147,7 @@ record CatalogEntryRestorer(
         Optional.empty());
   }
 
-  /** Puts the snapshot into its image. If that is not possible, it stays a snapshot without one. */
+  /** Attaches the snapshot to its image if possible, and otherwise leaves it as a standalone snapshot. */
   private void place(Snapshot snapshot, CatalogEntry entry, CatalogEntry.ImageDetails described) {
     int position = described.snapshots().indexOf(snapshot.snapshotId());
     Optional<Image> known = state().image(described.imageId());
@@ -193,8 +193,7 @@ record CatalogEntryRestorer(
 
   /**
    * Fails the image's unfinished target from a restored backup, because a later retry or repair may
-   * have given the image other disks. Returns false if the target is not from a backup, and keeps
-   * running.
+   * have given the image other disks. If the target is not from a backup, leaves it running and returns false.
    */
   private boolean endsOpenTarget(ImageId id) {
     Optional<TargetCopy> open =

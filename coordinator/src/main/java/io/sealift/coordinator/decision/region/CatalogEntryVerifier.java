@@ -27,8 +27,7 @@ import java.util.stream.Stream;
  */
 final class CatalogEntryVerifier implements Decider {
   /**
-   * The highest version number that an unsigned entry may claim. No real name reaches it, and a
-   * forged entry still leaves nine tenths of the numbers free.
+   * The highest version number that an unsigned entry may claim. Real version numbers stay far below it, and it keeps a forged entry from using up more than a tenth of the number range.
    */
   private static final int MAX_UNSIGNED_NUMBER = 100_000_000;
 

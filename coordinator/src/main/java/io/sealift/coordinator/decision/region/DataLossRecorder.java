@@ -73,8 +73,8 @@ record DataLossRecorder(DecisionContext context) implements Decider {
    * Marks the region's affected snapshots and their images as lost, and ends the copies that need
    * them.
    *
-   * @param code the failure of copies into the region
-   * @param part the lost part in messages, such as "the store"
+   * @param code the failure code for running copies into the region
+   * @param part what was lost, as a phrase for error messages, such as "the store"
    */
   LostImages lose(RegionId region, Predicate<Snapshot> isAffected, FailureCode code, String part) {
     ClusterState state = state();

@@ -30,8 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Reapplies revocations that the journal has lost, from the signed lists that a site sends during a
- * rebuild. A list can only take rights away, or undo the effect of an older list. So a hostile site
- * gains nothing that it could not gain by sending no list.
+ * rebuild. A list can only take rights away, or undo the effect of an older list. The worst that a hostile site can do is therefore to withhold its list.
  */
 public record LostRevocationRestorer(DecisionContext context, RegionId region) implements Decider {
   public void shown(SignedRevocations proof) {

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Computes the records that follow a backup in a restored journal. They are written in the same
+ * Computes the records that a restore appends to the journal after the backup's own records. They are written in the same
  * transaction, so no coordinator ever sees the backup without them.
  *
  * <p>The records mark the journal as restored, suspend all access keys, shares and added regions,

@@ -22,8 +22,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Decides the reports of a rebuild. An agent lists its store in the order of the snapshots' ids. So
- * each page covers a range of ids, and a snapshot of that range that it does not name is gone.
+ * Handles agents' reports during a rebuild. An agent lists its store in pages, sorted by snapshot id, so each page covers a range of ids. If a snapshot in that range is not on the page, it is missing from the store.
  */
 public record RebuildReportDecider(DecisionContext context) implements Decider {
   /**
@@ -81,8 +80,7 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Runs one step of the comparison, and saves its progress. A dry run makes the same decisions,
-   * and keeps only their report.
+   * Runs one step of a {@link StoreComparison}, and saves its progress. A dry run reports the changes without applying them.
    */
   private Operation compare(Operation operation, Consumer<StoreComparison> step) {
     Operation.Rebuild rebuild = (Operation.Rebuild) operation.kind();

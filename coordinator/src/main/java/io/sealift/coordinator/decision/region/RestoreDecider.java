@@ -39,7 +39,7 @@ import java.util.TreeSet;
 public record RestoreDecider(DecisionContext context) implements Decider {
   private static final Duration RETRY = Duration.ofSeconds(30);
 
-  /** Starts the region's comparison if it is due. The region must have an agent. */
+  /** Starts comparing the restored catalogue with the region's store, if that comparison is due. The region must have an agent. */
   public void compare(RegionId region) {
     if (!Restore.awaitsComparison(state(), region)) {
       return;
@@ -95,9 +95,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
    * that the command lists. Returns the time of the restore. If no restore awaits confirmation, it
    * changes nothing and returns the current time.
    *
-   * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if an
-   *     excepted right is unknown, or with {@code CONFLICT} if a repetition excepts a right that is
-   *     not withdrawn
+   * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if {@code except} lists an unknown right, or with {@code CONFLICT} if the restore is already confirmed and a listed right is still active
    */
   public String confirm(AccountId caller, Command.ConfirmRestore command) {
     new AccountResources(state(), caller).requireAdministrator();
@@ -169,8 +167,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
         }
       }
     }
-    // Accept rights that are already revoked. An earlier confirmation of only the regions may have
-    // removed a region together with its access keys.
+    // Accept rights that are already revoked. For example, an earlier partial confirmation may have removed a region and its access keys.
     unknown.removeIf(new RevokedRightsValidator(state())::isWithdrawn);
     if (!unknown.isEmpty()) {
       throw RefusedException.notFound(

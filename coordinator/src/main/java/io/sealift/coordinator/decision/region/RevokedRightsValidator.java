@@ -10,8 +10,7 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TextSanitizer;
 
 /**
- * Checks the {@code except} list when a restore's confirmation is repeated. The command must not
- * succeed if a listed right still works, because the user would believe that it is withdrawn.
+ * Checks that access keys, shares or regions are already revoked. Used when a user confirms a restore a second time, and lists rights to revoke in {@code except}. A repeated confirmation revokes nothing, so it must fail if a listed right still works.
  */
 record RevokedRightsValidator(ClusterState state) {
   /**

@@ -140,7 +140,7 @@ final class StoreComparison implements Decider {
     tally = tally.withLost(new RebuildTally.LostSnapshots(count, List.of()));
   }
 
-  /** Returns the journal's snapshots after the last compared one, of all regions. */
+  /** Returns the snapshot records of all regions whose ids sort after the last compared snapshot. */
   private NavigableMap<String, Entity> uncompared() {
     NavigableMap<String, Entity> all = state().byPrefix(Snapshot.KIND);
     return tally.after().map(last -> all.tailMap(Snapshot.KIND + last, false)).orElse(all);
@@ -292,8 +292,7 @@ final class StoreComparison implements Decider {
   }
 
   private void lose(Snapshot snapshot) {
-    // Keep a missing damaged snapshot as damaged, because lost ones get no automatic repair. After
-    // a restore, mark it as lost, because its owner may have deleted it.
+    // If a damaged snapshot is missing, leave it DAMAGED: LOST snapshots get no automatic repair. After a restore, however, mark it LOST, because its owner may have deleted it.
     boolean awaitsRepair =
         snapshot.status() == Snapshot.Status.DAMAGED
             && !Restore.awaitsComparison(state(), snapshot.region());
@@ -349,7 +348,7 @@ final class StoreComparison implements Decider {
   }
 
   /**
-   * Fails the targets with manifests for only some disks. Committing targets are exempt, because
+   * Fails each target for which the store has the manifests of some disks, but not of all. Committing targets are exempt, because
    * the journal has the segment records needed to write their remaining manifests.
    */
   private void endPartlyFinished() {

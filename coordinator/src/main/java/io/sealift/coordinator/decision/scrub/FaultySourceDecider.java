@@ -22,8 +22,7 @@ import java.util.Optional;
  */
 public record FaultySourceDecider(DecisionContext context) implements Decider {
   /**
-   * The most mismatch reports for each snapshot and account, because an account can create any
-   * number of access keys. The oldest report is evicted, and its reporter can repeat it.
+   * The maximum number of digest mismatch reports stored per snapshot and account. A limit is needed because an account can report with any number of access keys. At the limit, the oldest report is evicted.
    */
   static final int MAX_REPORTS = 1_000;
 
@@ -36,7 +35,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
 
   private static final int MOST_TRIES = 12;
 
-  /** Continues a copy from another source after its task has failed, or ends it. */
+  /** Handles a failed copy task. If the source is at fault and another source is available, the copy switches to that source. Otherwise the target fails. */
   public void failed(TargetCopy target, CopyTask task, FailureCode code, String reason) {
     List<Snapshot> sources = sources(target, task);
     int segment = task.work() instanceof CopyTask.Segment work ? work.segment() : 0;

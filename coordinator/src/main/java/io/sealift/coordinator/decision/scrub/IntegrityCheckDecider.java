@@ -32,7 +32,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   private static final CopyJobId SUSPICION = new CopyJobId("j-suspicion");
 
   /**
-   * The most open checks of suspected damage in a region. Further suspicions are dropped, because
+   * The maximum number of pending checks of suspected damage in a region. Further suspicions are dropped, because
    * another region could invent any number.
    */
   private static final int SUSPICIONS_PER_REGION = 32;
@@ -98,9 +98,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
         if (problems.isEmpty() && isWhole(part)) {
           check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
         }
-        // Count a snapshot that could not be checked only at its first segment, because it may span
-        // several tasks. Always count a scrub's first failure, so that the scrub cannot look
-        // complete.
+        // A snapshot may span several tasks, so only the task with segment 0 counts it as unchecked. A scrub's first failure always counts, so that the scrub cannot look complete.
         boolean isFirst = unchecked + check.reached().map(Scrub.Pass::unchecked).orElse(0L) == 0;
         if ((part.firstSegment() == 0 || isFirst)
             && !problems.isEmpty()

@@ -37,10 +37,10 @@ import java.util.stream.Stream;
 
 /**
  * Starts repairs. A repair is a job that copies a healthy snapshot with the same plain bytes, with
- * the broken snapshot as its base. {@link TargetLifecycle} swaps the two when the copy is durable.
+ * the broken snapshot as its base. {@link TargetLifecycle} replaces the broken snapshot with the copy once the copy is durable.
  */
 public record RepairDecider(DecisionContext context) implements Decider {
-  /** The most copies that are considered as a source, to bound the time of one decision. */
+  /** The maximum number of copies to consider as a repair source, to bound the time of one decision. */
   private static final int MAX_CANDIDATES = 200;
 
   public void startDue(List<Snapshot> damaged) {

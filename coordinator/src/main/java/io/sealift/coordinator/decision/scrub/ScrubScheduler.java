@@ -32,7 +32,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
    */
   private static final int STEP_SECONDS = 10;
 
-  /** The scrub is this many times slower while copies use the region. It never stops for them. */
+  /** The factor by which a scrub is slowed down while copies are using the region. */
   private static final int BEHIND_COPIES = 8;
 
   private static final int SEGMENTS_PER_STEP = 64;

@@ -219,10 +219,10 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Starts a copy again that a user has cancelled, if the rule still wants it. Idempotent.
+   * Restarts a copy that a user has cancelled, if the replication rule still requires the copy. Idempotent.
    *
-   * @param only the region that the user has named
-   * @return the job that makes or has made the copy, or the old one if the copy must wait. Empty if
+   * @param only if present, the copy is restarted only if its target is this region
+   * @return the job that makes or has made the copy, or the cancelled job if the copy cannot start yet. Empty if
    *     no rule wants the copy
    */
   public Optional<CopyJobId> retry(CopyJob job, Optional<RegionId> only) {
@@ -246,7 +246,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Deletes expired versions after their grace period, which counts in the engine's time. A restore
+   * Deletes expired versions after their grace period, as measured by the engine's clock. A restore
    * may have lost pins, so each grace period starts again when the restore is confirmed.
    */
   private Optional<Duration> retain(

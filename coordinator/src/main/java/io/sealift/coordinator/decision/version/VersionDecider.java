@@ -106,8 +106,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Removes the name's replication rule. Afterwards no version waits for other regions, but an
-   * unsigned one waits for a user. Running copies go on as ordinary jobs.
+   * Removes the name's replication rule. Afterwards no version waits for other regions, but an unsigned version must still be released manually. Running copies go on as ordinary jobs.
    */
   private String stop(ImageVersions named) {
     if (named.rule().isEmpty()) {
@@ -275,8 +274,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Returns the versions to delete. Unless all are wanted, a name without a number must have a
-   * single version. Otherwise a repeated command would delete the next one.
+   * Returns the versions to delete. Unless {@code all} is set, a name without a version number is accepted only if it has exactly one version. Otherwise retrying the command would delete a second version.
    */
   private static List<Version> chosen(ImageReference reference, boolean all) {
     if (reference.number().isPresent()) {
@@ -299,8 +297,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Refuses a digest that several versions have. Otherwise a repeated deletion would take the next
-   * version with this digest.
+   * Refuses to delete by digest if several versions have that digest. Otherwise retrying the command would delete a second version.
    */
   private static void requireSingle(ImageVersions named, ImageDigest digest) {
     List<String> versions =

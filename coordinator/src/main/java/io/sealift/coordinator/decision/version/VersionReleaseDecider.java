@@ -23,8 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Releases, withdraws and rolls back the versions of a name. Under a replication rule, {@code
- * latest} moves only to a version that all required regions have, unless they are absent for too
- * long, or a user forces it.
+ * latest} moves only to a version that all required regions have, unless a user forces the release. Regions that have been absent for too long are not waited for.
  */
 public record VersionReleaseDecider(DecisionContext context, ImageVersions named)
     implements Decider {
@@ -39,8 +38,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Advances one version to ready or released, as far as the replication rule allows. If no version
-   * can advance, selects the candidate and returns false.
+   * Moves one version to the status {@code READY} or {@code RELEASED}, as the replication rule allows. If no version can advance, selects the next release candidate and returns false.
    */
   boolean advance(ReplicationPlanner copies) {
     followSignatures();
@@ -86,8 +84,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Takes the versions without a required signature out of the release queue, and puts back those
-   * that have got one.
+   * Removes versions that lack a required signature from the release queue, and requeues versions that have since been signed.
    */
   void followSignatures() {
     for (Version version : named.newestFirst().toList()) {
@@ -228,8 +225,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
           .remedy("to go back one version", "image rollback", named.latest().orElseThrow().id());
     }
     for (Version equal : withdrawnWith(version)) {
-      // Move `latest` back only if it points to this version. A higher version is not released yet,
-      // for example after a restore.
+      // Move `latest` back only if it points to this version. A version with the same build may be newer and still unreleased, for example after a restore.
       if (equal.number() == latest()) {
         stepBack(equal, force);
       }
@@ -258,8 +254,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
 
   /**
    * Returns the versions to withdraw together with this one: all with the same build. They are
-   * sorted oldest first, so that {@code latest} never falls back to one of them. Refuses if an
-   * unfinished version would take a finished one with it, because an importer can claim any digest.
+   * sorted oldest first, so that {@code latest} never falls back to one of them. Refuses to withdraw an unfinished version if that would also withdraw a finished one, because an importer can claim any digest.
    */
   private List<Version> withdrawnWith(Version version) {
     List<Version> equal = named.equalTo(version);
@@ -308,8 +303,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Lets {@code latest} fall back to the previous released version, and skips that version only if
-   * no region can use it.
+   * Moves {@code latest} back to the previous released version, skipping versions that no region can use.
    */
   private void stepBack(Version latest, boolean force) {
     List<Version> earlier = earlier(latest);

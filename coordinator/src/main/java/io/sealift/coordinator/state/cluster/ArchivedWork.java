@@ -13,11 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A job with its targets, or an operation, that ended long ago. It is a record of the archive, and
- * no longer in the journal.
+/** An archived job with its targets, or an archived operation. These records move from the journal to the archive topic long after the work has ended.
  *
- * @param entities as the journal had them; the job or the operation is the first
+ * @param entities the former journal records, starting with the job or operation
  * @param images the images of the job, as they were when it was archived
  * @param digest the digest of the job's image. Its snapshots are not archived, because they hold
  *     keys

@@ -64,8 +64,8 @@ public record CatalogEntry(
   private static final JsonMessageCodec<CatalogEntry> CODEC =
       JsonMessageCodec.lenient(CatalogEntry.class);
 
-  // The signature is the last field. It covers the text without that field, so that it also covers
-  // the fields that this release does not know.
+  // Matches the signature, which is the last JSON field. All the remaining text is signed,
+// including fields that this Sealift release does not know.
   private static final Pattern SIGNATURE = Pattern.compile(",\"signature\":\"([^\"]*)\"}\\z");
 
   /**
@@ -73,7 +73,7 @@ public record CatalogEntry(
    *
    * @param disks all its disks in order, including this snapshot
    * @param signatures the version's first publisher signatures, in base64; absent if it has none
-   * @param unsigned true if its rule required a signature that it lacked, and otherwise absent
+   * @param unsigned true if the version lacked a signature that its replication rule required, and otherwise absent
    * @param versionCreatedAt absent unless the version is older than this image
    */
   public record ImageDetails(
@@ -100,7 +100,7 @@ public record CatalogEntry(
     }
   }
 
-  /** One disk of the image. A lost disk needs these fields for its repair. */
+  /** One disk of the image, with the fields that are needed to repair it if it is lost. */
   public record Disk(
       SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {}
 
@@ -168,7 +168,7 @@ public record CatalogEntry(
             : Optional.empty());
   }
 
-  /** Returns the text for the manifest. Its signature is valid only in this region. */
+  /** Signs and serializes this entry for storage in a manifest. The signature is valid only for the given region. */
   public SerializedCatalogEntry signed(TextSigner signer, RegionId region) {
     String text = new String(CODEC.encode(this), StandardCharsets.UTF_8);
     return new SerializedCatalogEntry(
@@ -192,7 +192,7 @@ public record CatalogEntry(
   /**
    * Reads an entry that an agent has reported.
    *
-   * @throws MessageFormatException if it is malformed, or could control a terminal
+   * @throws MessageFormatException if it is malformed, or contains terminal control characters
    */
   public static CatalogEntry parse(SerializedCatalogEntry text) throws MessageFormatException {
     CatalogEntry entry = CODEC.decode(text.value().getBytes(StandardCharsets.UTF_8));

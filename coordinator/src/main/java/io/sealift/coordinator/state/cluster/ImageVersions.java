@@ -26,10 +26,9 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/**
- * Reads a name's versions from the state. It defines {@code latest} for all APIs.
+/** Queries the versions of one image name. All APIs use this class to resolve {@code latest}.
  *
- * @param viewer sees only its own images and those that are shared with it
+ * @param viewer the querying account, which sees only its own images and those shared with it
  */
 public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer) {
 
@@ -62,7 +61,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return Optional.of(Version.of(state, id.version(number)));
   }
 
-  /** Returns the highest number that was ever given; 0 if there is none. */
+  /** Returns the highest version number ever assigned under this name, or 0 if there is none. */
   public int highestNumber() {
     return Math.max(
         ImageNameRecord.of(state, id).deletedUpTo(),
@@ -79,7 +78,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return images(version).filter(image -> image.region().equals(region)).max(MOST_USEFUL);
   }
 
-  /** Returns when the version's first image was begun. The version must exist. */
+  /** Returns the creation time of the version's first image. The version must exist. */
   public Instant createdAt(VersionId version) {
     return Stream.concat(
             Version.of(state, version).createdAt().stream(), images(version).map(Image::createdAt))
@@ -87,7 +86,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .orElseThrow();
   }
 
-  /** Returns the region that the oldest of the version's images was imported in or copied from. */
+  /** Returns the version's region of origin: the import region or the copy source of its oldest image. */
   public RegionId originRegion(VersionId version) {
     Image oldest =
         images(version)
@@ -114,7 +113,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         : Optional.empty();
   }
 
-  /** Whether one of the version's images was complete once. */
+  /** Whether any image of the version was created successfully, even if it has been damaged or lost since. */
   public boolean isFinished(Version version) {
     return images(version.id()).anyMatch(Image::isFinished);
   }
@@ -127,15 +126,13 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return version.has(Status.RELEASED) && isFinished(version);
   }
 
-  /**
-   * Returns the highest released version. Damage or a disabled key does not change it: users must
-   * not get an older version without asking.
+  /** Returns the highest released version, even if it is damaged or its key is disabled. Users must never silently get an older version.
    */
   public Optional<Version> latest() {
     return newestFirst().filter(this::isReleased).findFirst();
   }
 
-  /** Returns a region's image of the highest released version that it has. */
+  /** Returns the image of the highest released version that is present in the region. */
   public Optional<Image> latestIn(RegionId region) {
     return newestFirst()
         .filter(version -> version.has(Status.RELEASED))
@@ -163,11 +160,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
             .count();
   }
 
-  /**
-   * Whether the replication rule should restore this version in the region, even if the rule does
-   * not cover the region. True if the region's image is lost or is being replaced. Without an
-   * image, true if the region has lost an older version that was imported there, because a restored
-   * backup has no record of the newer lost images.
+  /** Whether the replication rule should replace a lost image of this version, even in a region that the rule does not cover. <p>If the region has an image of the version, that image must be lost or have a replacement job. Otherwise, the region must have lost an older version that was imported there. The second case arises after a restore, because the backup has no record of newer images.
    */
   public boolean isRefilled(VersionId version, RegionId region) {
     return in(version, region)
@@ -192,18 +185,13 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .toList();
   }
 
-  /**
-   * Whether each required region has a usable image of the version, and at least one region has
-   * one.
+  /** Whether every required region has a usable image of the version. If no region is required, a usable image must exist in at least one region.
    */
   public boolean isComplete(VersionId version, List<RegionId> required) {
     return lacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
   }
 
-  /**
-   * Returns the regions that block a rollback to this version: the required regions that would be
-   * left without any released version. If the version has no usable image at all, returns all
-   * regions that have an image of it.
+  /** Returns the regions that prevent a rollback to this version. A required region prevents it if the rollback would leave that region without a released version. If all images of the version are unusable, returns the regions of those images.
    */
   public List<RegionId> rollbackObstacles(VersionId version, List<RegionId> required) {
     if (images(version).noneMatch(this::isUsable)) {
@@ -290,9 +278,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return claimedBuilds(version).map(Build::normalized).distinct();
   }
 
-  /**
-   * Maps each version that repeats an earlier version's build to the earliest version with that
-   * build. Includes unfinished imports.
+  /** Maps each duplicate version to the oldest version with the same build. Includes unfinished imports.
    */
   public Map<VersionId, VersionId> duplicates() {
     Map<Build, VersionId> firsts = new HashMap<>();
@@ -325,7 +311,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .isPresent();
   }
 
-  /** Whether the version has disks with these digests, or its import claims them. */
+  /** Whether any image of the version has exactly these disk digests. The unverified digests of an unfinished import also count. */
   public boolean hasDiskDigests(VersionId version, List<DiskDigest> digests) {
     return images(version)
         .map(image -> image.disks(state).map(Snapshot::digest).toList())

@@ -83,7 +83,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     return true;
   }
 
-  /** Returns the last chunk that does not start after the item, or else the first chunk. */
+  /** Returns the index of the chunk in which the item belongs: the last chunk that starts at or before the item, or 0 if there is none. */
   private int chunkOf(T item) {
     int low = 0;
     int high = chunks.size() - 1;
@@ -121,7 +121,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   /**
    * Returns the first item that passes a test.
    *
-   * @param isReached false up to some place in the order, and true from there on
+   * @param isReached a monotonic predicate: once true for an item, it must be true for all later items
    */
   Optional<T> first(Predicate<T> isReached) {
     int number = SortedLists.firstIn(chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
@@ -135,14 +135,13 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     return stream().iterator();
   }
 
-  /**
-   * Returns a view in reverse order, which cannot be read after the next change.
+  /** Returns a view in reverse order. The view becomes invalid when the set is modified.
    *
    * @param shown converts each item when it is read
    */
   List<T> reversed(UnaryOperator<T> shown) {
     return new AbstractList<>() {
-      // The chunk that was read last, and the number of items before it.
+      // Caches the position of the last read: the chunk's index, and the item count before it.
       private int number = chunks.size();
       private int before = size;
       private final int knownChanges = changes;

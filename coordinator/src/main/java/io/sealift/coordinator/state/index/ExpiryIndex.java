@@ -88,8 +88,7 @@ public final class ExpiryIndex {
     return end(job.key(), job);
   }
 
-  // The key is a parameter because job.key() would create a second string, which would stay in
-  // memory.
+  // Takes the existing key string to save memory: job.key() would allocate a duplicate.
   private static Optional<TimestampedId<String>> end(String key, @Nullable Entity entity) {
     if (entity instanceof CopyJob job) {
       return job.finishedAt().map(at -> new TimestampedId<>(at, key));
@@ -112,8 +111,7 @@ public final class ExpiryIndex {
     return before(outcomes, time);
   }
 
-  /**
-   * Returns the keys of the request tokens that are older than this time, except of running jobs.
+  /** Returns the journal keys of the request tokens that are older than this time. Tokens of running jobs are excluded.
    */
   public Stream<String> requestsBefore(Instant time) {
     // Filter out tokens of running jobs here too: only a job's original token is set aside in
@@ -130,7 +128,7 @@ public final class ExpiryIndex {
     return before(ended, time);
   }
 
-  /** Returns the time of the newest outcome or request token. */
+  /** Returns the latest timestamp among the indexed command outcomes and request tokens. */
   public Optional<Instant> newest() {
     return Stream.of(outcomes, requests, heldRequests)
         .filter(times -> !times.isEmpty())

@@ -53,12 +53,11 @@ public final class ImageIndex {
     SHARED
   }
 
-  // The key of a bucket of images.
-  // The status here ignores the region's store and key ring. Otherwise their loss would move every
-  // image of the region to another bucket.
+  // Identifies an index bucket. The status ignores outages of the region's store or key ring, so
+// that an outage does not require re-indexing all of the region's images.
   private record BucketKey(AccountId viewer, Relation relation, ImageStatus status) {}
 
-  /** The statuses of the images that need the region's store and key ring. */
+  /** The statuses of intact images. They are overridden while the region's store or key ring is missing. */
   private static final Set<ImageStatus> INTACT =
       EnumSet.of(
           ImageStatus.AVAILABLE,

@@ -21,9 +21,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index: the names of each account, their versions and images, and the names with a rule
- * that have changed.
+/** Indexes image names by account, and versions and images by name. Also tracks changes to names that have a replication rule.
  */
 public final class ImageNameIndex {
 
@@ -115,9 +113,7 @@ public final class ImageNameIndex {
     return Collections.unmodifiableNavigableSet(withRules);
   }
 
-  /**
-   * Returns the image names with a replication rule that have changed since the last call, and
-   * clears that set. Only the engine may call this method.
+  /** Returns and clears the set of changed image names. Only names that have a replication rule are tracked. Only the engine may call this method.
    */
   public Set<ImageNameId> takeChanged() {
     Set<ImageNameId> taken = changed;

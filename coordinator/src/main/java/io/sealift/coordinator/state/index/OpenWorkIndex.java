@@ -231,9 +231,7 @@ public final class OpenWorkIndex {
         : Collections.unmodifiableCollection(ofTarget.values());
   }
 
-  /**
-   * Returns the progress of an open target in plain bytes: its finished and its unfinished
-   * segments.
+  /** Returns an unfinished target's progress in plain bytes: its finished segments, plus the reported progress of its running segments.
    *
    * @param reported how many bytes agents have reported for a task
    */

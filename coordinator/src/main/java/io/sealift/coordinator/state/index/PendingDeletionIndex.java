@@ -61,7 +61,7 @@ public final class PendingDeletionIndex {
     SetMultimaps.remove(waiting, garbage.region(), garbage.snapshotId());
   }
 
-  /** Returns the snapshots of a region that no task deletes yet, ordered by id. */
+  /** Returns the region's snapshots that await deletion and have no deletion task yet, ordered by id. */
   public NavigableSet<SnapshotId> waiting(RegionId region) {
     return Collections.unmodifiableNavigableSet(
         waiting.getOrDefault(region, Collections.emptyNavigableSet()));

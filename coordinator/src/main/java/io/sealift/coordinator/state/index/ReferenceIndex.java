@@ -66,9 +66,7 @@ public final class ReferenceIndex {
    */
   private final Map<Object, Set<String>> referrers = new HashMap<>();
 
-  /**
-   * The resource group of each snapshot that has one. The value is empty while only the snapshot's
-   * profile is loaded, because the group's account comes from the snapshot's own record.
+  /** Maps snapshots to their resource groups. A value stays empty until the {@link Snapshot} record is loaded, because that record supplies the group's account.
    */
   private final Map<SnapshotId, Optional<Group>> snapshotGroups = new HashMap<>();
 
@@ -257,7 +255,7 @@ public final class ReferenceIndex {
     return referrers.containsKey(region) || referrers.containsKey(new Source(region));
   }
 
-  /** Returns the repair record that has this job as its most recent try, if any. */
+  /** Returns the {@link Repair} record for a repair job. Empty unless the job is the most recent one for its snapshot. */
   public Optional<Repair> repairBy(CopyJobId job) {
     return referring(Repair.class, job).findFirst();
   }

@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * timeout or deletion. All times are in {@code EngineTime}.
  */
 public final class RosStackDeadlineIndex {
-  /**
-   * A {@link RosStack} with its entry in the queue of deadlines or of deleted stacks; the entry is
-   * empty if nothing is scheduled.
+  /** A {@link RosStack} and its queue entry, which holds its deadline or deletion time. The entry is empty if nothing is scheduled.
    */
   private record QueuedStack(RosStack stack, Optional<TimestampedId<CopyJobId>> entry) {}
 
@@ -145,7 +143,7 @@ public final class RosStackDeadlineIndex {
     return before(deleted, time);
   }
 
-  /** Returns when a {@link RosStack} was last deleted, among those that still have a record. */
+  /** Returns the most recent deletion time among the deleted stacks that are still in the journal. */
   public Optional<Instant> newest() {
     return deleted.isEmpty() ? Optional.empty() : Optional.of(deleted.last().at());
   }

@@ -107,7 +107,7 @@ public final class SegmentIndex {
     return disks.stream().mapToLong(this::storedBytesOf).sum();
   }
 
-  /** Sums how many bytes the snapshots' region received for them. */
+  /** Returns the total number of bytes that were transferred to create these snapshots. */
   public long transferredBytes(Collection<SnapshotId> ids) {
     return ids.stream().mapToLong(this::transferredBytes).sum();
   }

@@ -34,9 +34,7 @@ import org.jspecify.annotations.Nullable;
  * then the oldest target. Selection does not scan all targets.
  */
 public final class SegmentQueue {
-  /**
-   * The number of a target's tasks that an outage must block before the target gets no new tasks.
-   * Below this number, the fault may affect only those segments, so the others continue.
+  /** A target gets no new tasks once this many of its tasks are blocked by an outage. With fewer, the fault may be limited to single segments, so copying continues.
    */
   private static final int SEVERAL = 3;
 
@@ -263,7 +261,7 @@ public final class SegmentQueue {
     return queue == null ? 0 : queue.limitedTasks;
   }
 
-  /** Returns the jobs with a rate limit that copy to the region now, ordered by id. */
+  /** Returns the rate-limited jobs that are currently copying to the region, ordered by id. */
   public NavigableSet<CopyJobId> limitedJobs(RegionId region) {
     lookAgain();
     @Nullable RegionQueue queue = regions.get(region);

@@ -40,9 +40,7 @@ final class SetMultimaps {
     }
   }
 
-  /**
-   * Removes a value that {@link #add} has added. A group with one value is immutable, so {@link
-   * #remove} cannot change it.
+  /** Removes a value that was inserted with {@link #add}. Unlike {@link #remove}, this method handles the immutable singleton sets that {@code add} creates.
    */
   static <K, V> void removeAdded(Map<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.get(key);

@@ -17,9 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index: the shares that cover an image, whether they name it, its version or its name.
- * {@link ImageIndex#relation} decides from them who sees the image.
+/** Indexes the shares that grant access to each image, either directly or through its version or name. {@link ImageIndex#relation} uses them to decide which accounts see the image.
  */
 public final class ShareIndex {
   private final Map<Subject, List<Share>> shares = new HashMap<>();
@@ -46,7 +44,7 @@ public final class ShareIndex {
     return List.copyOf(shares.getOrDefault(subject, List.of()));
   }
 
-  /** Returns the shares of all versions of the name, and then those of this version. */
+  /** Returns the shares that give access to this version: first the shares of the whole image name, then those of the version itself. */
   public Stream<Share> covering(VersionId version) {
     return Stream.of(Subject.of(version.nameId()), Subject.of(version))
         .flatMap(subject -> naming(subject).stream());
@@ -66,10 +64,7 @@ public final class ShareIndex {
     return List.copyOf(widest.values());
   }
 
-  /**
-   * Returns the access rights on which the reader's ticket for this image depends; none for the
-   * owner. Uses the reader's broadest share (name, then version, then image), because removing it
-   * also removes the narrower shares.
+  /** Returns the access rights that let {@code reader} read the image, for use in a ticket. The set is empty for the owner. If several shares apply, the broadest is used (name, then version, then image), because revoking it also revokes the narrower ones.
    *
    * @throws RefusedException with {@code NOT_FOUND} if the reader is not the owner, and has no
    *     share

@@ -21,9 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index for scrub and repair: the available and damaged snapshots of each region by age,
- * its damaged snapshots, and the finished copies of each import.
+/** Indexes snapshots for scrubbing and repair. For each region, it lists the snapshots to scrub, oldest first, and the damaged snapshots. It also groups the finished copies of each imported disk, as sources for repairs.
  */
 public final class SnapshotHealthIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST =
@@ -111,8 +109,7 @@ public final class SnapshotHealthIndex {
    * Returns the account's other snapshots that have this status and descend from the same imported
    * disk.
    *
-   * <p>An equal digest is not enough. An importer and its region together can claim the digest of
-   * an image that they may not read, and would then get its bytes as a repair.
+   * <p>Matching by digest would be unsafe: a malicious importer and region could claim the digest of an image that they may not read, and then receive its data through a repair.
    */
   public Stream<Snapshot> copiesOf(Snapshot snapshot, Snapshot.Status status) {
     return SetMultimaps.of(copies, ContentKey.of(snapshot)).stream()

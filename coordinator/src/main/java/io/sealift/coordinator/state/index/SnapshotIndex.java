@@ -19,9 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index: the snapshots of each account in a region by age, and the snapshots that were
- * taken of each disk.
+/** Indexes snapshots by account and region, ordered by age, and by the disk that they were taken from.
  */
 public final class SnapshotIndex {
   public static final Comparator<Snapshot> NEWEST_FIRST =
@@ -89,10 +87,7 @@ public final class SnapshotIndex {
             id -> ofDisks.computeIfAbsent(id, key -> new TreeSet<>()).add(snapshot.snapshotId()));
   }
 
-  /**
-   * Returns the snapshot's source if the ECS action {@code CreateSnapshot} created the snapshot.
-   * Such a snapshot is recognised as a copy within one region that has a {@link SnapshotProfile}
-   * and is no part of a copied image.
+  /** If the snapshot was created by the ECS action {@code CreateSnapshot}, returns its source. Such snapshots have three traits: their source is in the same region, they have a {@link SnapshotProfile} record, and they are not part of a copied image.
    */
   public Optional<SnapshotId> takenOf(Snapshot snapshot) {
     Optional<SnapshotId> source = source(snapshot);
@@ -104,7 +99,7 @@ public final class SnapshotIndex {
     return source;
   }
 
-  /** Returns the source of a copy within its own region. */
+  /** Returns the snapshot that this one was copied from, if both are in the same region. */
   private static Optional<SnapshotId> source(Snapshot snapshot) {
     return snapshot
         .source()

@@ -17,9 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index: the available snapshots of each region, by their digests and by the samples of
- * their sketches. Each search returns a limited number, so it takes no longer with more snapshots.
+/** Indexes each region's available snapshots by digest and by sketch sample, to find equal or similar disks. Results are capped, so search time does not grow with the number of snapshots.
  */
 public final class SnapshotSimilarityIndex {
   /**

@@ -19,9 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index: how many jobs, and how many targets of each region, are in each state. Also counts
- * the finished images of each key, and the holds.
+/** Counts jobs by state, and targets by region and state. Also counts holds, and finished images per encryption key.
  */
 public final class StateCounts {
 

@@ -15,12 +15,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index: the tasks in the order of time, and the tasks of each target that an outage
- * blocks. With it, the engine looks only at tasks that are due.
+/** Indexes tasks by time, so that the engine visits only those that are due. Also tracks, for each target, the tasks that are blocked by an outage.
  */
 public final class TaskIndex {
-  /** The tasks of a target that an outage blocks, for example because its source has no agents. */
+  /** Tracks one target's tasks while they are blocked by an outage, such as a source region without agents. */
   private static final class Outage {
     final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
     int published;
@@ -35,9 +33,7 @@ public final class TaskIndex {
   private final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
   private final Map<TargetId, Outage> outages = new HashMap<>();
 
-  /**
-   * The next probe task of each target that an outage blocks and that has no published task.
-   * Publishing the probe tests whether the outage is over.
+  /** The probe tasks, which are published to test whether an outage is over. There is one for each blocked target without a published task.
    */
   private final NavigableSet<TimestampedId<TaskId>> tests = new TreeSet<>();
 
@@ -99,7 +95,7 @@ public final class TaskIndex {
         .toList();
   }
 
-  /** Returns the tasks that were published at this time or later, and that agents still have. */
+  /** Returns the outstanding tasks that were published at or after this time. */
   public List<CopyTask> publishedSince(Instant time) {
     return published.descendingSet().stream()
         .takeWhile(task -> !task.at().isBefore(time))

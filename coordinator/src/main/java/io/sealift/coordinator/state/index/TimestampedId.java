@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** An id with a time, ordered by time. Used for queues in which only the first entries are due. */
 public record TimestampedId<K extends Comparable<? super K>>(Instant at, K id)
     implements Comparable<TimestampedId<K>> {
-  /** Returns the first entries of an ordered queue, as long as they are before this time. */
+  /** Returns the leading entries of a sorted queue that have a timestamp before {@code time}. */
   public static <K extends Comparable<? super K>> Stream<TimestampedId<K>> before(
       Collection<TimestampedId<K>> queue, Instant time) {
     return queue.stream().takeWhile(entry -> entry.at().isBefore(time));

@@ -17,9 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derived index: how many stored images and snapshots the key ring alone can decrypt, without
- * Vault. It keeps only the ids of protected images, so regions without Vault cost no memory.
+/** Counts the images and snapshots that are not protected by Vault, meaning that the key ring alone can decrypt them. Only the ids of protected images are stored, so regions without Vault use no memory.
  */
 public final class VaultProtectionIndex {
   private final EntityLookup state;

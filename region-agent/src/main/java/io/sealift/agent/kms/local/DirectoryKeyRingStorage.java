@@ -115,8 +115,7 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
   }
 
   /**
-   * Waits for the lock, which another process or another ring in this process may hold. Returns
-   * null if it takes too long.
+   * Acquires the file lock, waiting while another process or another instance of this class holds it. Returns null on timeout.
    */
   private static @Nullable FileLock lock(FileChannel channel) throws IOException {
     RetryLoop retries = new RetryLoop(Backoff.NEARBY, LOCK_WAIT);
@@ -138,7 +137,7 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
     try {
       return channel.tryLock();
     } catch (OverlappingFileLockException e) {
-      // Another ring in this process holds the lock.
+      // Another instance of this class in the same process holds the lock.
       return null;
     }
   }

@@ -16,11 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The key ring as the journal knows it, and the rules for a ring that differs from it.
+ * The state of the key ring according to the journal, with methods to compare and reconcile the actual ring.
  *
- * <p>The journal learns each change after the ring has it. So if a ring is read later than the
- * journal's state, and lacks keys or versions that the journal names, it was restored from a
- * backup.
+ * <p>Changes reach the ring before they reach the journal. So a freshly read ring that lacks keys or versions known to the journal must have been restored from a backup.
  */
 record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   boolean accepts(KeyRing ring) {

@@ -51,8 +51,7 @@ public final class KeyDirectiveTracker {
   }
 
   /**
-   * Sets the key ring that the region had before the agent's restart. Until a directive names a
-   * ring, this one wraps and unwraps, but no key is rotated or destroyed.
+   * Assumes that the key ring from before the agent's restart is still the accepted one, until a directive arrives. Meanwhile, data keys can be wrapped and unwrapped, but no key is rotated or destroyed.
    */
   public synchronized void assume(Optional<KeyRingId> saved) {
     assumed = saved;

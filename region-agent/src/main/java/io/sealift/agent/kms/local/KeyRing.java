@@ -31,9 +31,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   static final int MAX_CHARACTERS = 2 << 20;
 
   /**
-   * The most keys that a ring may ever have. Destroyed keys count, because their ids stay. They
-   * take at most 40 MB, all living keys 60 MB, and descriptions 13 MB. So the file stays below the
-   * 128 MiB that agents read.
+   * The maximum number of keys in a ring, including destroyed keys, whose ids are kept. It keeps the file below the 128 MiB that agents read: at most 40 MB for destroyed keys, 60 MB for live keys, and 13 MB for descriptions.
    */
   static final int MAX_KEYS_EVER = 1_000_000;
 
@@ -113,7 +111,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
     return find(keyId).orElseThrow(() -> notFound(keyId));
   }
 
-  /** Returns the ring with a new entry, or with another entry for the same key. */
+  /** Returns a copy of this ring with the entry added, replacing any existing entry for the same key. */
   KeyRing with(Entry changed) {
     KeyId keyId = changed.key().keyId();
     Stream<Entry> others = keys.stream().filter(entry -> !entry.key().keyId().equals(keyId));
@@ -130,7 +128,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
         Stream.concat(destroyed.stream(), Stream.of(keyId)).toList());
   }
 
-  /** Returns the versions of a described key that the ring lacks. A destroyed key lacks none. */
+  /** Returns the version numbers of {@code wanted} that are missing from this ring. Empty if the key was destroyed. */
   List<Integer> lacking(KeyDescription wanted) {
     Optional<Entry> entry = find(wanted.keyId());
     if (entry.isEmpty() && destroyed.contains(wanted.keyId())) {
@@ -153,7 +151,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   }
 
   /**
-   * Refuses a change that adds too many keys or too long descriptions. Other changes always fit.
+   * Throws if the changed ring would exceed the limit on the number of keys, or on the total length of their descriptions.
    */
   void requireRoomFor(KeyRing changed) throws KmsException {
     if (changed.keys.size() > keys.size()

@@ -61,8 +61,7 @@ public final class KeyRingBackupCopy {
   }
 
   /**
-   * Reads a ring while its agents work, and changes nothing. Also finds a ring that has not moved
-   * into the bucket yet.
+   * Reads the key ring for a backup, without modifying it, so agents may keep running. Also finds a local ring that has not been migrated to the bucket yet.
    *
    * @throws IOException if the ring does not open, or its location is unavailable
    */
@@ -132,7 +131,7 @@ public final class KeyRingBackupCopy {
         label, key, ring.backupSigner(), StrictJson.bytes(new BackupContents(files())));
   }
 
-  /** Makes the agents encrypt new data with key versions that this copy does not have. */
+  /** Marks this backup's key versions as restored, so that agents rotate those keys and encrypt new data with fresh versions. */
   public void retireVersions(KeyRingLocation place) throws IOException {
     try {
       RestoredKeyVersions.note(place.files(), ring);
@@ -201,7 +200,7 @@ public final class KeyRingBackupCopy {
     }
     if (found.isEmpty()) {
       if (ExternalMasterKey.hasSealed(present) && !ExternalMasterKey.hasSealed(sealed)) {
-        // The ring may be intact, and only the Vault key in the settings wrong. So keep the ring.
+        // Keep the existing ring: it may be intact, and the configured Vault key may be wrong.
         throw new IOException(
             "Vault does not open the key ring in %s: check keys.vault.key; if the ring is damaged, move it away"
                 .formatted(place));

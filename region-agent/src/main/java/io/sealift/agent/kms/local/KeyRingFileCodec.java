@@ -20,9 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of a key ring: JSON, encrypted by a {@link PasswordCipher}. With an {@link
- * ExternalMasterKey}, the password is random, and the file starts with a line that holds it,
- * encrypted by that key.
+ * The format of a key ring: JSON, encrypted by a {@link PasswordCipher}. With an {@link ExternalMasterKey}, the password is random, and the file's first line stores that password encrypted under the master key.
  *
  * <p>Caches the last cipher, because key derivation is slow, and so that a ring keeps its iteration
  * count until its password changes. For one thread at a time, except {@link #outerProblem}.
@@ -46,7 +44,7 @@ final class KeyRingFileCodec {
     this.random = random;
   }
 
-  /** Whether the last file that was opened or sealed has this password. */
+  /** Whether the key ring file that was last decrypted or encrypted uses this password. */
   boolean isUnder(String password) {
     return newest != null && newest.usesPassword(password);
   }
@@ -60,8 +58,7 @@ final class KeyRingFileCodec {
   }
 
   /**
-   * Returns why the {@link ExternalMasterKey} could not decrypt the key ring at the agent's next
-   * start, or empty if there is no such problem.
+   * Returns the problem, if any, that would keep the {@link ExternalMasterKey} from decrypting the key ring at the agent's next start.
    */
   Optional<String> outerProblem() {
     OuterPassword known = outerPassword;

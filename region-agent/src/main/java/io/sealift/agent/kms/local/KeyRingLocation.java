@@ -78,7 +78,7 @@ public final class KeyRingLocation {
         : Optional.of("without Vault, its key ring cannot be shared in the bucket");
   }
 
-  /** Creates the location for a command, which has no metrics. */
+  /** Creates an instance that records no metrics, for use by command-line tools. */
   public static KeyRingLocation of(KeyRingSettings settings, SharedFilesSupplier store) {
     return new KeyRingLocation(settings, store, new SimpleMeterRegistry(), new MonotonicClock());
   }

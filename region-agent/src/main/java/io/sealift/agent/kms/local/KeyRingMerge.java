@@ -37,7 +37,7 @@ final class KeyRingMerge {
     return result;
   }
 
-  /** The keys and versions that came from the backup, in words. */
+  /** Returns human-readable descriptions of the keys and versions that were added from the backup. */
   List<String> added() {
     return List.copyOf(added);
   }

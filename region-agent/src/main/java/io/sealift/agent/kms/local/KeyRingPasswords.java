@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  * The passwords of a key ring that Vault does not protect, one per line. Each of them can open the
  * ring, and the first one seals it.
  *
- * <p>The file is read again when it changes. A credential or command is read once. Its passwords
- * come before those of the file, which is then optional. Safe for use by many threads.
+ * <p>The password file is reloaded when it changes. Passwords from a systemd credential or a command are read only once; they take precedence, and make the file optional. Safe for use by many threads.
  */
 final class KeyRingPasswords {
   private static final int MAX_BYTES = 1024;
@@ -165,8 +164,7 @@ final class KeyRingPasswords {
   }
 
   /**
-   * Deletes the password file next to a ring that Vault now protects. A file elsewhere may serve
-   * another ring.
+   * Deletes the password file once Vault protects the key ring. A password file outside the ring's directory is kept, because another ring may use it.
    */
   void retire() throws IOException {
     if (settings.vault().isPresent() && isBesideRing()) {

@@ -20,12 +20,10 @@ import java.util.Optional;
  *
  * @param owner empty for the region's own keys
  * @param alias the name of a region's own key; empty for customer keys
- * @param version the newest version, from 1. It wraps data keys; it and all older versions unwrap
- *     them
+ * @param version the newest key version, starting at 1. Older versions are used only for unwrapping
  * @param deletionAt present only in the state {@code PENDING_DELETION}
  * @param rotation absent for keys with one version and no rotation interval
- * @param changes the tasks that changed the key last, newest last. A stalled agent may repeat such
- *     a task long after others have followed
+ * @param changes the ids of the latest tasks that changed the key, newest last. They detect a stalled agent that repeats an old task
  * @param revision see {@link KeyDescription#revision}
  */
 record LocalKey(
@@ -133,7 +131,7 @@ record LocalKey(
     }
   }
 
-  /** Refuses accounts other than the owner. The region's own keys refuse every account. */
+  /** Throws unless the caller owns this key. Always throws for the region's built-in keys, which have no owner. */
   void requireOwnedBy(AccountId caller) throws KmsException {
     if (!owner.equals(Optional.of(caller))) {
       throw foreign();
@@ -198,8 +196,7 @@ record LocalKey(
   }
 
   /**
-   * Returns the key with the state, the rotation interval and the revision of a newer description.
-   * It keeps its versions.
+   * Returns a copy of this key with the state, rotation interval and revision of {@code newer}. The key versions are unchanged.
    */
   LocalKey following(KeyDescription newer) {
     KeyRotation theirs = newer.rotation().orElse(KeyRotation.NONE);
@@ -244,7 +241,7 @@ record LocalKey(
     return state == KeyState.ENABLED && version < KeyRotation.MAX_VERSIONS;
   }
 
-  /** Returns the key with one more version, which seals from now on. */
+  /** Returns a copy of this key with a new version, which is used for all future encryption. */
   LocalKey rotated(Instant now) throws KmsException {
     requireEnabled();
     if (version >= KeyRotation.MAX_VERSIONS) {

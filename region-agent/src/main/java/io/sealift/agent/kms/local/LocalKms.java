@@ -188,9 +188,7 @@ public final class LocalKms implements Kms {
   }
 
   /**
-   * Refuses a key that is disabled or scheduled for deletion, even if that change could not be
-   * written to the ring. The change survives a restart, because its task is retried until an agent
-   * has saved it.
+   * Throws if the key is disabled or scheduled for deletion, even if that state is not saved in the key ring yet. A restart does not lose an unsaved change, because its task is retried until it is saved.
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();

@@ -47,8 +47,8 @@ final class PasswordCommand {
    * messages call the command {@code name}.
    */
   static byte[] output(String name, String... command) throws IOException {
-    // The command inherits secret variables for its password store, but not Sealift's. After a
-    // switch from root it inherits none, because the services could read them in /proc.
+    // Pass on secret environment variables, except Sealift's own, for the password manager. After
+// dropping root privileges, pass on no secrets: the services could read them in /proc.
     Process process =
         Subprocesses.builder(
                 List.of(command),

@@ -66,7 +66,7 @@ final class PersistentKeyRing {
     }
   }
 
-  /** Creates this ring and its password, unless they exist. */
+  /** Creates the key ring with {@code first} as its content, and the ring's password, unless they already exist. */
   synchronized void create(KeyRing first) throws KmsException {
     try {
       if (!isThere()) {
@@ -190,7 +190,7 @@ final class PersistentKeyRing {
    * Migrates the key ring from the local directory to the S3 bucket, if the region shares its ring
    * through the bucket. A ring that is already there only gains the keys that it lacks.
    *
-   * @param accepted the region's ring, if it has one. Another ring stays in the directory
+   * @param accepted the id of the region's accepted ring, if any. A local ring with a different id is not migrated
    */
   synchronized void moveIn(RegionId region, Optional<KeyRingId> accepted) throws KmsException {
     PersistentKeyRing local = new PersistentKeyRing(place.local(), random);

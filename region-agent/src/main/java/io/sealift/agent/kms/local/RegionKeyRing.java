@@ -21,9 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key ring of a region, kept in step with the journal. It refuses another ring, takes over the
- * changes that a restored ring has missed, rotates keys and destroys them. A ring that lacks a
- * version gets no new keys or versions.
+ * A region's key ring, kept in sync with the journal. This class rejects a ring with the wrong id, reapplies changes that a restored ring has missed, and rotates and destroys keys. It adds no keys or key versions to an outdated ring.
  *
  * <p>Safe for use by many threads and processes.
  */
@@ -41,8 +39,7 @@ public final class RegionKeyRing {
   /**
    * Creates the object without reading or creating the ring's file.
    *
-   * @param certain decides when a key's waiting period has ended. It must never be early: a
-   *     destroyed key is lost, with everything that was sealed under it
+   * @param certain a clock that never runs ahead, used to decide when a key is due for destruction. Destroying a key makes its data permanently unreadable
    */
   public RegionKeyRing(
       KeyRingLocation place,
@@ -99,7 +96,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Creates a ring with a new id and the region's two own keys, unless there is one.
+   * Creates the key ring if it does not exist, with a new id and the region's default key and service key.
    *
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be written
    */
@@ -117,7 +114,7 @@ public final class RegionKeyRing {
 
   /**
    * Applies the key state changes, rotations and deletions that are due, and compares the ring with
-   * the journal. Another ring than the region's is not changed.
+   * the journal. A ring other than the region's accepted one is left unchanged.
    *
    * @throws KmsException with a one-line message, if there is no ring, it belongs to another
    *     region, or no password opens it
@@ -184,8 +181,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Returns the ring, and bypasses the cache if the directives have changed. A ring that was read
-   * before the directives would look outdated.
+   * Returns the key ring, reloading it if the journal's key directives have changed. A ring cached before that change would wrongly appear outdated.
    */
   private KeyRing readAfter(ExpectedKeyRing expected) throws KmsException {
     KeyRing ring = Objects.equals(expected, readAfter) ? stored.recent() : stored.read();
@@ -194,9 +190,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Returns the ring with the due changes. If it cannot be written, the journal's key states are
-   * applied in memory only. New versions and destructions wait, and the next {@link #check} tries
-   * them again.
+   * Returns the key ring with all due changes applied. If the ring cannot be written, only the journal's key states are applied, in memory. Rotating and destroying keys is postponed to the next {@link #check}.
    */
   private KeyRing readable(ExpectedKeyRing expected, KeyRing ring) throws KmsException {
     if (!isUnwritable || !expected.accepts(ofRegion(ring))) {
@@ -246,7 +240,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Refuses to seal with a key that lacks versions, because its newest version may be among them.
+   * Throws if the ring lacks any version of this key. Such a key must not encrypt new data, because the missing version may be the newest.
    */
   void requireWhole(KeyId keyId) throws KmsException {
     ExpectedKeyRing expected = known.expected();

@@ -10,10 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The file {@code restored.json} beside a key ring that came from a backup. It lists the restored
- * key versions, which may have been exposed on the old machine or the administrator's, so that
- * agents rotate these keys. The restore cannot rotate them itself, because only a running agent
- * knows which numbers are free.
+ * The content of {@code restored.json}, which lists the key versions that were restored from a backup. They may have been exposed, so agents rotate these keys. The restore command cannot do so, because only a running agent knows which version numbers are unused.
  *
  * @param versions the newest restored version of each key, by the key's id
  */

@@ -55,7 +55,7 @@ final class VaultClient {
   private static final Pattern SERVER =
       Pattern.compile("(https?)://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(?=/)");
 
-  /** The data of a success, or Vault's reason for refusing the input. */
+  /** The result of a call to Vault's transit engine: the returned value, or Vault's reason for rejecting the input. */
   record TransitResult(String value, Optional<String> refusal) {}
 
   private record Outage(String reason, String token, Instant until) {}

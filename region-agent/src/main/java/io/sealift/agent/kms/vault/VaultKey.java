@@ -16,14 +16,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A key of Vault's transit engine. It needs only the rights to encrypt and to decrypt. */
+/** A master key in Vault's transit engine. The Vault token needs only the encrypt and decrypt permissions. */
 public final class VaultKey implements ExternalMasterKey {
   private static final Pattern FORM = Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
   private static final Duration QUIET_CHECKS = Duration.ofMinutes(1);
 
   /**
-   * A canary: a ciphertext that the key must open. It shows that the key was not deleted or created
-   * again.
+   * A test ciphertext. If Vault can still decrypt it, the key has not been deleted or recreated.
    */
   @SuppressWarnings("ArrayRecordComponent")
   private record Canary(String sealed, byte[] context) {}
@@ -160,8 +159,7 @@ public final class VaultKey implements ExternalMasterKey {
   }
 
   /**
-   * Whether the text is a ciphertext in canonical form. Vault also accepts other spellings, but an
-   * altered text must not open.
+   * Whether the text is a ciphertext in canonical form. Vault also decrypts non-canonical encodings, which would let a modified ciphertext go undetected.
    */
   private static boolean isCiphertext(String text) {
     Matcher form = FORM.matcher(text);

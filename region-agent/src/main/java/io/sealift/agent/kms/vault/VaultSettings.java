@@ -8,7 +8,7 @@ import java.util.Optional;
  * How to reach a key of Vault's transit engine.
  *
  * @param key the engine's mount and the key's name, as {@code transit/south}
- * @param authorities a PEM file; without it, those of the JDK are trusted
+ * @param authorities a PEM file of trusted CA certificates; defaults to the JDK's trust store
  */
 public record VaultSettings(
     URI url, String key, Path tokenFile, Optional<Path> authorities, Optional<String> namespace) {

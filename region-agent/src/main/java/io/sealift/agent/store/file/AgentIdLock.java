@@ -59,15 +59,13 @@ public final class AgentIdLock implements AutoCloseable {
     }
   }
 
-  /** Returns the directory of an agent's saved view. Only the holder of the lock may use it. */
+  /** Returns the directory in which an agent saves its site's view. Only the holder of the agent's lock may use the directory. */
   public static Path stateDirectory(Path root, AgentId agentId) {
     return root.resolve("agents").resolve(agentId + ".view");
   }
 
   /**
-   * Returns a machine id, made of the kernel's boot id and the lock file's inode. The lock proves
-   * that an earlier agent with the same machine id has ended, and a clone gets another id. Random
-   * if the file cannot be examined.
+   * Returns a machine id, derived from the kernel's boot id and the lock file's inode, or a random id if the file cannot be examined. A cloned machine gets a different id. Holding the lock proves that any earlier agent with the same machine id has exited.
    */
   public static String machine(Path root, AgentId agentId) {
     try {
@@ -113,8 +111,7 @@ public final class AgentIdLock implements AutoCloseable {
   }
 
   /**
-   * Makes a shared lock exclusive, if the disk allows that now. Returns false if another agent with
-   * this id has started meanwhile. That one then gets the lock, and this one must stop.
+   * Upgrades a shared lock to an exclusive one, if the disk has become writable. Returns false if another agent with the same id has taken the lock, in which case this agent must stop.
    */
   public synchronized boolean upgradeToExclusive() {
     try {

@@ -92,7 +92,7 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public boolean isCommitted(SnapshotId snapshot) throws StoreException {
-    // Files.exists would take an error for a missing manifest, which allows a deletion.
+    // Avoid Files.exists: it returns false on I/O errors, which could cause a wrong deletion.
     try {
       Files.readAttributes(
           directory(snapshot).resolve(StoreLayout.MANIFEST), BasicFileAttributes.class);
@@ -332,7 +332,7 @@ public final class FileStore implements SegmentStore {
     try {
       Files.deleteIfExists(directory);
     } catch (DirectoryNotEmptyException e) {
-      // The next round deletes the new files.
+      // Files were added meanwhile. The caller's next pass deletes them.
       return;
     }
   }
@@ -356,7 +356,7 @@ public final class FileStore implements SegmentStore {
   public StoreSpace space() throws StoreException {
     try {
       StoreSpace space = new StoreSpace(disk.freeBytes(), disk.totalBytes());
-      // If the store is unmounted, these numbers belong to another disk.
+      // If the store is unmounted, the measured space is that of another disk.
       requireMounted();
       return space;
     } catch (IOException e) {

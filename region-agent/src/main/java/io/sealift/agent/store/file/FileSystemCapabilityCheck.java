@@ -13,8 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Tries the operations that a store needs from its file system. Otherwise a copy would notice a
- * missing one only at its end.
+ * Checks in advance that a file system supports all operations that a store needs. Without this check, a copy would fail only at its very end.
  */
 public final class FileSystemCapabilityCheck {
   private final Path root;
@@ -29,8 +28,7 @@ public final class FileSystemCapabilityCheck {
   }
 
   /**
-   * Creates the directory if necessary, and leaves no file in it. A full disk is not checked,
-   * because the agent must start to delete images.
+   * Checks that the directory's file system supports the operations that a store needs. Creates the directory if necessary. A full disk is tolerated, because the agent must be able to start and delete images.
    *
    * @throws StoreException with the name of the first operation that fails
    */

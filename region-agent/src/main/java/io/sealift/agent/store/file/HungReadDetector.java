@@ -22,15 +22,14 @@ import org.slf4j.LoggerFactory;
  * for a disk, so further reads of the same part of a snapshot are refused. A snapshot has two
  * parts: its manifest, and all its segments.
  *
- * <p>A read that hangs while the store keeps answering a probe is damage. Safe for use by many
+ * <p>If a read hangs while health probes of the store succeed, its file counts as damaged. Safe for use by many
  * threads.
  */
 final class HungReadDetector {
   private static final Logger LOGGER = LoggerFactory.getLogger(HungReadDetector.class);
 
   /**
-   * The number of concurrent slow reads of a snapshot's manifest, or of its segments, at which
-   * further such reads are refused.
+   * The maximum number of concurrent slow reads per snapshot, counted separately for its manifest and its segments. Further reads are refused.
    */
   private static final int MOST_SLOW = 4;
 
@@ -67,8 +66,7 @@ final class HungReadDetector {
     /**
      * Runs an open or a read of the file.
      *
-     * @throws StoreException with {@code SOURCE_CORRUPT} if an earlier read hangs in a store that
-     *     works, and with {@code STALLED} if several hang and the cause is not known
+     * @throws StoreException with {@code SOURCE_CORRUPT} if an earlier read still hangs although the store is healthy, or {@code STALLED} if several reads hang for an unknown reason
      */
     <T> T read(Read<T> read) throws IOException, StoreException {
       @Nullable Refusal refusal = refusals.get(part);
@@ -86,7 +84,7 @@ final class HungReadDetector {
     }
   }
 
-  /** One read. Only the watching thread uses its counters. */
+  /** A read in progress. Only the watchdog thread accesses its counters. */
   private static final class InFlightRead {
     final WatchedFile file;
     long seconds;
@@ -122,7 +120,7 @@ final class HungReadDetector {
    * process may have been suspended.
    */
   synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
-    // Declare damage before the attempt is given up, so that the next attempt does not hang too.
+    // Mark the file as damaged before the attempt times out, so the retry does not hang too.
     long damageSeconds = limit.toSeconds() / 2;
     long slowSeconds = Math.max(2, limit.toSeconds() / 8);
     boolean answered = hasAnswered.getAndSet(false);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class OrphanFileSweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(OrphanFileSweeper.class);
 
-  /** Two changes of a directory may have the same time if they are closer than this. */
+  /** The timestamp granularity to allow for: two changes within this interval may have the same modification time. */
   private static final Duration FILE_TIME_PRECISION = Duration.ofSeconds(10);
 
   /**

@@ -33,11 +33,10 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * The requests of a store to its S3 server. Names are relative to the store's prefix. Each object
- * is written by one request, so no upload can stay unfinished. Safe for use by many threads.
+ * Sends a store's requests to its S3 server. Object names are relative to the store's prefix. Each object is written by one request, so no upload can stay unfinished. Thread-safe.
  */
 final class BucketClient implements ConditionalFileStorage, AutoCloseable {
-  /** The limit of a key ring, which is the largest file that is read at once. */
+  /** The maximum size of a file that is read whole. The largest such file is the key ring. */
   private static final int MAX_FILE_BYTES = 128 << 20;
 
   private static final int CONFLICT = 409;
@@ -155,7 +154,7 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   /**
    * Writes a new object. Returns false if it exists.
    *
-   * @param isConditional false for a server without conditions, which replaces the object
+   * @param isConditional false if the server lacks conditional writes; an existing object is then overwritten
    */
   boolean create(String name, RequestBody body, boolean isConditional) throws StoreException {
     return send(
@@ -173,8 +172,7 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /**
-   * Sends a PUT, and returns false if its status is one of {@code refusals}. A conflict says
-   * nothing about the object: its writer must read it again.
+   * Sends a PUT, and returns false if the response status is in {@code refusals}. After a conflict, the object's state is unknown, so the caller must read it again.
    */
   private boolean send(PutObjectRequest.Builder request, RequestBody body, Set<Integer> refusals)
       throws StoreException {
@@ -224,8 +222,7 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /**
-   * Visits the objects whose names start with the prefix, folder by folder. Costs one request for
-   * each 1,000.
+   * Visits the objects whose names start with the prefix, folder by folder. Costs one request per 1,000 objects.
    */
   void list(String prefix, Visitor visitor) throws StoreException {
     try {
@@ -263,8 +260,7 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /**
-   * Returns the id of a lifecycle rule that deletes objects of the store. Empty also if the server
-   * does not tell, because the agent's access key needs no right to ask.
+   * Returns the id of a lifecycle rule that would delete the store's objects. Empty if there is none, or if the rules cannot be read: that S3 permission is optional.
    */
   Optional<String> expiringRule() throws StoreException {
     try {
@@ -288,7 +284,7 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
     }
   }
 
-  /** Whether any object under the prefix has such a name. */
+  /** Whether any object under the prefix has a name that matches the predicate. */
   boolean hasAny(String prefix, Predicate<String> name) throws StoreException {
     try {
       return objects(prefix).stream()

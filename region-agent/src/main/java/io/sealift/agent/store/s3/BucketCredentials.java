@@ -12,7 +12,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
- * Finds the credentials for each request. Its errors have one line, and quote no file. Thread-safe.
+ * Provides the credentials for each S3 request. Error messages are one line long, and never include a file's content. Thread-safe.
  */
 final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
   private final Optional<Path> file;

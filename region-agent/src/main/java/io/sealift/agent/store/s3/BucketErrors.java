@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Turns the errors of the SDK into one line. Server and network errors never count as damaged data.
+ * Converts AWS SDK errors into exceptions with one-line messages. Server and network errors are never reported as damaged data.
  */
 final class BucketErrors {
   private static final Set<String> FULL = Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
@@ -40,7 +40,7 @@ final class BucketErrors {
         cause);
   }
 
-  /** Explains a failed write to a bucket that can be read. Empty for an outage. */
+  /** Returns why a readable bucket has rejected a write, or empty if the failure is a general outage. */
   static Optional<WriteFailureCause> refusal(StoreException failure) {
     if (failure.code() == FailureCode.NO_SPACE) {
       return Optional.of(WriteFailureCause.FULL);

@@ -44,7 +44,7 @@ final class BucketHealth {
     this.bucket = bucket;
   }
 
-  /** Tries a read. After a failed write, also tries a write. Called by one thread. */
+  /** Probes the bucket with a read, and also with a write if an earlier write has failed. Called by one thread only. */
   void check(Requests read) {
     Optional<String> before = outage();
     boolean isWriteSuspect = bucket.failedWrites() > explainedWrites || writeProblem.isPresent();
@@ -73,7 +73,7 @@ final class BucketHealth {
     }
   }
 
-  /** Writes, reads and deletes an object. */
+  /** Tests the bucket by writing, reading and deleting a test object. */
   synchronized void tryAll() throws StoreException {
     bucket.write(probe, new byte[PROBE_BYTES]);
     boolean isStored = bucket.read(probe).isPresent();
@@ -98,16 +98,14 @@ final class BucketHealth {
   }
 
   /**
-   * Returns the problem to show in the status. Failing uploads are included, but do not block work,
-   * because only another upload can show that they have ended.
+   * Returns the bucket's problem, for display in the status. Upload failures are shown but do not block work, because only a further upload can show that the bucket has recovered.
    */
   Optional<String> problem() {
     return refusal().isPresent() ? Optional.empty() : outage().or(uploads::problem);
   }
 
   /**
-   * Returns why a readable bucket refuses writes. This is no {@link #problem}, because its images
-   * can still be served.
+   * Returns why the bucket rejects writes, if it does. This does not count as a {@link #problem}, because images can still be read.
    */
   Optional<WriteFailureCause> refusal() {
     return readProblem.isEmpty() ? writeProblem.flatMap(BucketErrors::refusal) : Optional.empty();

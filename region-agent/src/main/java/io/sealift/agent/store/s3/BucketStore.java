@@ -32,8 +32,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 /**
  * A store in a bucket, with the layout of {@link StoreLayout}.
  *
- * <p>S3 cannot refuse a write to a deleted snapshot. So a deletion first removes the object {@code
- * prepared}. Each writer looks for it after its write, and deletes its own object if it is gone.
+ * <p>S3 cannot refuse a write to a deleted snapshot. So a deletion first removes the marker object {@code prepared}. After each write, the writer checks the marker, and undoes the write if the marker is gone.
  */
 final class BucketStore implements SegmentStore {
   /** A range that is long enough for the head of a usual segment. */
@@ -50,7 +49,7 @@ final class BucketStore implements SegmentStore {
   private final LostObjectDetector unreadable;
   private final BufferedObjectCache buffered;
 
-  /** Snapshots that were seen prepared and unfinished. This saves requests before each segment. */
+  /** The snapshots known to be prepared but not committed. Caching this saves S3 requests before each segment is written. */
   private final Cache<SnapshotId, Boolean> open =
       Caffeine.newBuilder()
           .maximumSize(MAX_OPEN)
@@ -256,8 +255,7 @@ final class BucketStore implements SegmentStore {
   }
 
   /**
-   * Synchronized, so that the first manifest also wins without conditional writes. Such a region
-   * has only one agent.
+   * Commits the snapshot. The method is synchronized so that the first manifest wins even if the bucket lacks conditional writes. A local lock suffices, because a region with such a bucket has only one agent.
    */
   @Override
   public synchronized byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {

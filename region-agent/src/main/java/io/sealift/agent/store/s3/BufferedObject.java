@@ -9,8 +9,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment in a bucket that is read in many parts, roughly in order. One request delivers it into
- * a scratch file, only as far as it is read. Safe for use by many threads.
+ * A segment object in a bucket, buffered on local disk for many roughly sequential reads. A single S3 request streams it into a scratch file, as far as readers need it. Thread-safe.
  */
 final class BufferedObject implements StoredFile {
   private static final int PIECE_BYTES = 64 << 10;
@@ -27,8 +26,7 @@ final class BufferedObject implements StoredFile {
   private int next;
 
   /**
-   * Whether a read has gone backwards. Gaps are then no longer skipped, because two readers far
-   * apart would cause a new request for each part.
+   * Whether any read has seeked backwards. Once set, the download no longer skips ahead, because two readers at distant offsets would cause a new S3 request for each read.
    */
   private boolean wentBack;
 

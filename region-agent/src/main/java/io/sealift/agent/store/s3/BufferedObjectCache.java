@@ -16,8 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 
 /**
- * Keeps the segments open that other regions are pulling in parts. Slow links ask for more than 100
- * parts of a segment, and each would be a request to S3. Safe for use by many threads.
+ * Caches the segment objects that other regions are downloading in ranges. On a slow link, a segment is fetched in over 100 ranges, and each would otherwise cost an S3 request. Thread-safe.
  */
 final class BufferedObjectCache {
   static final Duration IDLE = Duration.ofSeconds(20);
@@ -32,9 +31,9 @@ final class BufferedObjectCache {
   }
 
   /**
-   * Returns the object, which the caller must close once. Empty without spare scratch space.
+   * Returns a reader for the cached object, which the caller must close exactly once. Empty if there is not enough scratch space.
    *
-   * @param whole requests all of the object, unless it is open already
+   * @param whole opens the whole object in the bucket; called only on a cache miss
    */
   Optional<StoredFile> open(String name, long bytes, LostObjectDetector.Read<StoredFile> whole)
       throws StoreException {

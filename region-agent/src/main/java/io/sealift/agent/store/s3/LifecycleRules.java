@@ -7,7 +7,7 @@ import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 
 /**
  * Reads a bucket's lifecycle rules. An expiration rule is dangerous, because it first deletes a
- * store's oldest objects: its marker and key ring.
+ * store's oldest objects: {@code store.json} and the key ring.
  */
 final class LifecycleRules {
   private LifecycleRules() {}

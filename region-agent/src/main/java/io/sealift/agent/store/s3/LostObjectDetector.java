@@ -9,12 +9,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * Tells a lost object from an outage. A server that has lost or archived an object answers with an
- * error permanently, and works otherwise. Safe for use by many threads.
+ * Distinguishes a lost or archived object from a server outage: reads of a lost object keep failing while other requests succeed. Thread-safe.
  */
 final class LostObjectDetector {
   /**
-   * Errors count as damage only after this time, because a node of the server may be restarting.
+   * How long reads of an object must keep failing before it counts as lost. Shorter failures may be due to a restarting S3 node.
    */
   static final Duration TIMEOUT = Duration.ofMinutes(15);
 

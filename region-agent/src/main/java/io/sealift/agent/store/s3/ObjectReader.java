@@ -14,8 +14,7 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * A segment file in a bucket. A single read requests only its bytes. While reads follow each other,
- * each request is larger than the one before. Holds no buffer. Safe for use by many threads.
+ * Reads a segment file from a bucket with range requests. A random read requests only the bytes that it needs, while sequential reads request growing ranges. Holds no buffer. Thread-safe.
  */
 final class ObjectReader implements StoredFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(ObjectReader.class);
@@ -26,7 +25,7 @@ final class ObjectReader implements StoredFile {
    */
   private static final int GROWTH = 16;
 
-  /** Reading and discarding this much is cheaper than a new connection. */
+  /** The maximum number of unread bytes that are drained from a response to keep its connection reusable. */
   private static final int DRAIN_BYTES = 64 << 10;
 
   /** Requests a range of the object. Fails if the object is missing. */
@@ -82,8 +81,8 @@ final class ObjectReader implements StoredFile {
       throw StoreException.ofSegment(
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
-    // The lost-object detector tracks failures by offset. Pass the end offset, because successfully
-    // opening the object at the start offset would reset the failure.
+    // Track failures under the read's end offset. A failure under the start offset would be
+// cleared each time the object is successfully reopened there.
     unreadable.read(name, position + target.remaining(), () -> fill(target, position));
   }
 

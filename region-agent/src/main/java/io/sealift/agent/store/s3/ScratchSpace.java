@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local space for segments before their upload, and while they are sent in parts. Safe for use
- * by many threads.
+ * Local disk space for temporary segment files, which await upload to the bucket or cache an object that is being read. Thread-safe.
  */
 final class ScratchSpace {
   private static final Logger LOGGER = LoggerFactory.getLogger(ScratchSpace.class);
@@ -35,7 +34,7 @@ final class ScratchSpace {
   /** The most files that buffer objects for reading. Each keeps a connection to the S3 server. */
   private static final int MAX_SPARE_FILES = 64;
 
-  /** After this wait for space, the attempt fails, so that users see why their copy waits. */
+  /** How long an attempt waits for scratch space before it fails. The failure shows users why their copy is delayed. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Path directory;
@@ -45,12 +44,12 @@ final class ScratchSpace {
   private final Map<FileOwner, Long> taken = new HashMap<>();
   private final Map<FileChannel, Long> spare = new HashMap<>();
 
-  /** The writer of a scratch file. Any thread may call it. */
+  /** The upload that owns a scratch file. Its methods may be called from any thread. */
   interface FileOwner {
-    /** Whether the file's upload hangs. Java cannot end a write to a frozen server. */
+    /** Whether the file's upload is stuck. Java cannot interrupt a write to an unresponsive server. */
     boolean hangs();
 
-    /** Closes the file, and no longer counts its space. */
+    /** Closes the file, and releases the scratch space reserved for it. */
     void close();
   }
 

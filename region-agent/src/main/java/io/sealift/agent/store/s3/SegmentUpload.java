@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
-/** Collects a segment in a scratch file, because its head is written last. Then uploads it. */
+/** Buffers a segment in a scratch file, and then uploads it to the bucket. It cannot be streamed, because the file's header is written last. */
 final class SegmentUpload implements AttemptFile, ScratchSpace.FileOwner {
 
   private static final int BUFFER_BYTES = 128 << 10;
