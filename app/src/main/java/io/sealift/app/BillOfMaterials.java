@@ -3,8 +3,8 @@ package io.sealift.app;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.app.ThirdPartyList.BundledCode;
-import io.sealift.app.ThirdPartyList.Component;
+import io.sealift.app.ThirdPartyLicenceList.BundledCode;
+import io.sealift.app.ThirdPartyLicenceList.Component;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -22,17 +22,24 @@ import java.util.zip.ZipFile;
  * The build runs it, and fails unless the list names exactly the libraries of the program.
  */
 final class BillOfMaterials {
-  private final ThirdPartyList list;
+  private final ThirdPartyLicenceList list;
   private final JsonNode bom;
   private final Set<String> mistakes = new TreeSet<>();
 
-  private BillOfMaterials(ThirdPartyList list, JsonNode bom) {
+  private BillOfMaterials(ThirdPartyLicenceList list, JsonNode bom) {
     this.list = list;
     this.bom = bom;
   }
 
   /**
-   * Updates the bill of materials (BOM) from the third-party list (LIST). There are two modes: <ul><li>{@code libraries LIST BOM DIRECTORY} checks the directory's jars, and records their licences. <li>{@code runtime LIST BOM} adds the current Java runtime, which differs between downloads and container images.</ul>
+   * Updates the bill of materials (BOM) from the third-party list (LIST). There are two modes:
+   *
+   * <ul>
+   *   <li>{@code libraries LIST BOM DIRECTORY} checks the directory's jars, and records their
+   *       licences.
+   *   <li>{@code runtime LIST BOM} adds the current Java runtime, which differs between downloads
+   *       and container images.
+   * </ul>
    */
   public static void main(String[] arguments) throws IOException {
     boolean isRuntime = arguments[0].equals("runtime");
@@ -43,7 +50,7 @@ final class BillOfMaterials {
     }
     BillOfMaterials bill =
         new BillOfMaterials(
-            ThirdPartyList.parse(Files.readString(Path.of(arguments[1]))),
+            ThirdPartyLicenceList.parse(Files.readString(Path.of(arguments[1]))),
             new ObjectMapper().readTree(Files.readString(file)));
     // Delete bom.json first, so that a failed check leaves no unchecked file to be packaged.
     Files.delete(file);
@@ -124,7 +131,7 @@ final class BillOfMaterials {
 
   private void addRuntime() {
     String version = System.getProperty("java.version");
-    add(bom, "platform", ThirdPartyList.RUNTIME, list.runtime().licence())
+    add(bom, "platform", ThirdPartyLicenceList.RUNTIME, list.runtime().licence())
         .put("version", Runtime.version().toString())
         .put("publisher", System.getProperty("java.vendor"))
         // Vulnerability databases know all builds of OpenJDK by this name.

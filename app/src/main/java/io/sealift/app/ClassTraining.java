@@ -10,7 +10,7 @@ import io.sealift.security.cipher.AeadEngine;
 import io.sealift.security.ticket.TextSigner;
 import io.sealift.security.ticket.TextVerifier;
 import io.sealift.security.tls.CertificateFiles;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.BufferedReader;
 import java.io.File;
@@ -101,7 +101,7 @@ final class ClassTraining {
                 "200 OK",
                 new FakeCoordinatorResponses(
                         "127.0.0.1:" + agent.getLocalPort(),
-                        LeafCertificateTrust.sha256(own.certificate()))
+                        LeafCertificateChecker.sha256(own.certificate()))
                     ::responseTo)) {
       Path disk = Files.writeString(directory.resolve("disk.raw"), "x".repeat(4096));
       run(at(coordinator), REFUSAL, "image import --region a", disk);
@@ -119,8 +119,11 @@ final class ClassTraining {
         "secret");
   }
 
-  /** Runs a command, and checks its outcome.
- * @param reason the expected error text, or an empty string if the command must succeed */
+  /**
+   * Runs a command, and checks its outcome.
+   *
+   * @param reason the expected error text, or an empty string if the command must succeed
+   */
   private static void run(
       Map<String, String> environment, String reason, String command, Path... files) {
     String[] words =

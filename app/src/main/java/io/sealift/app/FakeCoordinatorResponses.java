@@ -30,7 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Generates fake coordinator responses for {@link ClassTraining}. They are built by reflection from the API's record types, so a new field needs no change here.
+ * Generates fake coordinator responses for {@link ClassTraining}. They are built by reflection from
+ * the API's record types, so a new field needs no change here.
  *
  * @param agent the address and the certificate of the only agent
  */

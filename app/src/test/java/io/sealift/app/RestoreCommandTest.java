@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
@@ -58,7 +58,7 @@ class RestoreCommandTest {
   private void createRing() throws IOException, KmsException {
     Directories.delete(keys);
     new RegionKeyRing(
-            KeyRingLocation.in(keys),
+            KeyRingLocator.in(keys),
             new KeyDirectiveTracker(new RegionId("south")),
             Clock.systemUTC(),
             Clock.systemUTC(),
@@ -99,7 +99,7 @@ class RestoreCommandTest {
 
   private Path backUp(Map<String, BackupContents> others) throws IOException {
     byte[] ring =
-        KeyRingBackupCopy.read(KeyRingLocation.in(keys))
+        KeyRingBackupCopy.read(KeyRingLocator.in(keys))
             .sealTo(SavedHeadOffice.KEY.publicHalf(), Instant.now());
     Map<String, BackupContents> parts = new HashMap<>(others);
     parts.put("key-ring-south", new BackupContents(Map.of(KeyRingBackupBundler.CURRENT, ring)));
@@ -108,7 +108,7 @@ class RestoreCommandTest {
 
   @Test
   void aLostKeyRingComesBackOnlyWithTheRecoveryKey() throws Exception {
-    KeyRingBackupCopy ring = KeyRingBackupCopy.read(KeyRingLocation.in(keys));
+    KeyRingBackupCopy ring = KeyRingBackupCopy.read(KeyRingLocator.in(keys));
     String password = Files.readString(keys.resolve("password")).strip();
     backUp(Map.of());
     Directories.delete(keys);
@@ -119,7 +119,7 @@ class RestoreCommandTest {
     assertThat(keys).doesNotExist();
 
     assertThat(restore().exitCode()).isZero();
-    assertThat(KeyRingBackupCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(ring.keys());
+    assertThat(KeyRingBackupCopy.read(KeyRingLocator.in(keys)).keys()).isEqualTo(ring.keys());
     assertThat(restore().out().lines().skip(1))
         .containsExactly(
             "key-ring-south: the backup has nothing that it lacks; sealift status shows whether"
@@ -138,13 +138,13 @@ class RestoreCommandTest {
   void anotherKeyRingIsNotReplaced() throws Exception {
     backUp(Map.of());
     createRing();
-    KeyRingBackupCopy other = KeyRingBackupCopy.read(KeyRingLocation.in(keys));
+    KeyRingBackupCopy other = KeyRingBackupCopy.read(KeyRingLocator.in(keys));
 
     CliRun restore = restore();
 
     assertThat(restore.exitCode()).isEqualTo(4);
     assertThat(restore.err()).contains("there is another key ring");
-    assertThat(KeyRingBackupCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(other.keys());
+    assertThat(KeyRingBackupCopy.read(KeyRingLocator.in(keys)).keys()).isEqualTo(other.keys());
   }
 
   @Test

@@ -2,13 +2,13 @@ package io.sealift.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.cli.CliRun;
 import io.sealift.client.SavedContexts;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.CertificateDirectory;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,7 +45,7 @@ class ServerInitTest {
             .collect(Collectors.joining());
     return run(
         "server init --dir %s%s --set broker.port=%d --set coordinator.port=%d %s"
-            .formatted(server(), ports, FreePort.any(), FreePort.any(), options));
+            .formatted(server(), ports, FreePortFinder.any(), FreePortFinder.any(), options));
   }
 
   private CliRun run(String line) {
@@ -134,7 +134,7 @@ class ServerInitTest {
     assertThat(server().resolve("region-agent.properties"))
         .content()
         .contains("advertised-host = 0:0:0:0:0:0:0:1", "bootstrap-servers = [0:0:0:0:0:0:0:1]:");
-    assertThat(new RoleCertificate(server().resolve("tls/broker-1")).hosts())
+    assertThat(new RoleCertificateFiles(server().resolve("tls/broker-1")).hosts())
         .contains("127.0.0.1", "0:0:0:0:0:0:0:1");
     assertThat(server().resolve("tls/ca/ca.pem")).hasContent(authority);
   }
@@ -266,7 +266,10 @@ class ServerInitTest {
 
     for (String role :
         List.of("broker-1", "coordinator", "agent", "producer", "monitor", "admin")) {
-      assertThat(new RoleCertificate(server().resolve("tls/" + role)).hosts().contains("localhost"))
+      assertThat(
+              new RoleCertificateFiles(server().resolve("tls/" + role))
+                  .hosts()
+                  .contains("localhost"))
           .as(role)
           .isEqualTo(Set.of("broker-1", "coordinator").contains(role));
     }

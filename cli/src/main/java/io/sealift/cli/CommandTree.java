@@ -96,7 +96,8 @@ public final class CommandTree {
   /**
    * Creates a builder for the command tree.
    *
-   * @param siteCommands adds the commands that set up and run sites, which are defined in the {@code app} module
+   * @param siteCommands adds the commands that set up and run sites, which are defined in the
+   *     {@code app} module
    */
   public CommandTree(
       Map<String, String> environment, InputStream input, Consumer<CommandGroup> siteCommands) {

@@ -2,8 +2,8 @@ package io.sealift.client;
 
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
-import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.dial.Urls;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
@@ -19,8 +19,8 @@ import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.SignedRequest;
-import io.sealift.security.tls.CertificateProblem;
 import io.sealift.security.tls.ClusterSocketFactory;
+import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -61,7 +61,7 @@ public final class ApiClient {
   private final Optional<SSLSocketFactory> trust;
   private final Duration timeout;
   private final OutageTracker outage;
-  private final Proxies proxies;
+  private final ProxySettings proxies;
   private final BooleanSupplier isStopped;
 
   /** Creates a client that retries for up to {@code timeout} during a coordinator outage. */
@@ -71,7 +71,7 @@ public final class ApiClient {
         trust(settings),
         timeout,
         new OutageTracker(note -> {}, true),
-        Proxies.NONE,
+        ProxySettings.NONE,
         () -> false);
   }
 
@@ -87,7 +87,7 @@ public final class ApiClient {
         trust(settings),
         timeout,
         new OutageTracker(notes, false),
-        Proxies.NONE,
+        ProxySettings.NONE,
         () -> false);
   }
 
@@ -99,7 +99,7 @@ public final class ApiClient {
         trust,
         timeout,
         new OutageTracker(note -> {}, false),
-        Proxies.NONE,
+        ProxySettings.NONE,
         () -> false);
   }
 
@@ -118,7 +118,7 @@ public final class ApiClient {
       Optional<SSLSocketFactory> trust,
       Duration timeout,
       OutageTracker outage,
-      Proxies proxies,
+      ProxySettings proxies,
       BooleanSupplier isStopped) {
     this.isStopped = isStopped;
     this.proxies = proxies;
@@ -140,10 +140,11 @@ public final class ApiClient {
 
   /** The same client, with the proxy that these environment variables name. */
   public ApiClient withProxyOf(Map<String, String> environment) {
-    return new ApiClient(settings, trust, timeout, outage, new Proxies(environment), isStopped);
+    return new ApiClient(
+        settings, trust, timeout, outage, new ProxySettings(environment), isStopped);
   }
 
-  public Proxies proxies() {
+  public ProxySettings proxies() {
     return proxies;
   }
 
@@ -232,7 +233,8 @@ public final class ApiClient {
     }
   }
 
-  // Whether an error response is transient. A 401 on the first attempt is retried, because the coordinator may have mistaken an automatic resend for a replay attack.
+  // Whether an error response is transient. A 401 on the first attempt is retried, because the
+  // coordinator may have mistaken an automatic resend for a replay attack.
   private static boolean passing(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
@@ -278,7 +280,7 @@ public final class ApiClient {
       }
       // Skip the slow network diagnosis if the caller set a deadline, or just forgot --ca.
       boolean checks =
-          timeout.equals(ANSWER_TIMEOUT) && !(CertificateProblem.isUntrusted(e) && trust.isEmpty());
+          timeout.equals(ANSWER_TIMEOUT) && !(TlsErrorClassifier.isUntrusted(e) && trust.isEmpty());
       throw unreachable(
           checks ? ApiConnectionDiagnosis.fault(server()).orElse(reason(e)) : reason(e), e);
     }
@@ -344,24 +346,24 @@ public final class ApiClient {
   }
 
   private String reason(IOException e) {
-    Optional<String> refused = CertificateProblem.of(e);
+    Optional<String> refused = TlsErrorClassifier.of(e);
     if (refused.isPresent()) {
       return "its certificate " + refused.get();
     }
-    if (CertificateProblem.isUntrusted(e) && !settings.certificates().isEmpty()) {
+    if (TlsErrorClassifier.isUntrusted(e) && !settings.certificates().isEmpty()) {
       return "its certificate is not from the authority in this login; if the cluster has a new"
           + " authority or a proxy that ends TLS, get a new login with 'sealift account"
           + " key-rotate'";
     }
-    if (CertificateProblem.isUntrusted(e)) {
+    if (TlsErrorClassifier.isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
           + " or SEALIFT_CA"
           + (trust.isEmpty() ? "" : ", or use neither behind a proxy that ends TLS");
     }
-    if (CertificateProblem.hasWrongName(e)) {
+    if (TlsErrorClassifier.hasWrongName(e)) {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";
     }
-    if (CertificateProblem.isPlaintextPort(e)) {
+    if (TlsErrorClassifier.isPlaintextPort(e)) {
       return "this port has no TLS; begin the address with http://";
     }
     if (e instanceof NoResponseException && settings.endpoint().getScheme().equals("http")) {
@@ -377,7 +379,7 @@ public final class ApiClient {
       return new RestFailure(
           status,
           status == PROXY_UNAUTHORIZED
-              ? Proxies.REFUSED
+              ? ProxySettings.REFUSED
               : "the server answered with status " + status);
     }
   }

@@ -3,7 +3,7 @@ package io.sealift.client;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.security.tls.ServerCertificateProbe;
 import java.io.IOException;
@@ -25,14 +25,17 @@ public final class ApiConnectionDiagnosis {
       throws IOException {
     var anybody =
         Optional.of(ServerCertificateProbe.trustingAll(Optional.empty()).getSocketFactory());
-    Optional<String> fault = fault(HttpTarget.of(api, anybody, new Proxies(environment)));
+    Optional<String> fault = fault(HttpTarget.of(api, anybody, new ProxySettings(environment)));
     if (fault.isPresent()) {
       throw new NoCoordinatorException(
           "cannot reach %s: %s".formatted(api, fault.get()), Optional.empty(), failure);
     }
   }
 
-  /** Describes a fault in the network path to the API, if one is found. Does not check plain HTTP addresses, which more likely fail because of a wrong URL scheme. */
+  /**
+   * Describes a fault in the network path to the API, if one is found. Does not check plain HTTP
+   * addresses, which more likely fail because of a wrong URL scheme.
+   */
   static Optional<String> fault(HttpTarget api) {
     return api.trust()
         .flatMap(tls -> PathFaultDetector.of(api.dialer(), PortKind.API, api.trust()))

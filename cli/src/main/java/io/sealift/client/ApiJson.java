@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-  private static final SourceJsonTrees ORIGINALS = new SourceJsonTrees();
+  private static final OriginalJsonByRecord ORIGINALS = new OriginalJsonByRecord();
 
   private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
@@ -95,7 +95,10 @@ public final class ApiJson {
     }
   }
 
-  /** Decodes a JSON array printed by the external tool {@code program}. Field names are converted to lower case first. */
+  /**
+   * Decodes a JSON array printed by the external tool {@code program}. Field names are converted to
+   * lower case first.
+   */
   public static <T> List<T> decodeRows(String json, Class<T> type, String program)
       throws IOException {
     try {
@@ -146,7 +149,8 @@ public final class ApiJson {
       if (raw != Refusal.class) {
         throw e;
       }
-      // The refusal's reason is unknown to this Sealift release. Substitute a generic reason, so that the rest of the response can still be decoded.
+      // The refusal's reason is unknown to this Sealift release. Substitute a generic reason, so
+      // that the rest of the response can still be decoded.
       return Refusal.of(
           RefusalReason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
     } catch (IllegalArgumentException | DateTimeException e) {

@@ -47,7 +47,9 @@ public record BackupDownloader(
     return new BackupDownloader(client, key, keys, listed.files());
   }
 
-  /** Checks that the given recovery key is the cluster's current one.
+  /**
+   * Checks that the given recovery key is the cluster's current one.
+   *
    * @throws CommandFailure with {@code REFUSED} if the key is foreign or was replaced
    */
   public BackupDownloader requireCurrentKey() throws CommandFailure {
@@ -68,7 +70,9 @@ public record BackupDownloader(
     return files.stream().filter(file -> file.region().equals(region));
   }
 
-  /** Downloads a backup, verifies its signature, and writes the decrypted data to {@code content}.
+  /**
+   * Downloads a backup, verifies its signature, and writes the decrypted data to {@code content}.
+   *
    * @throws IOException if the download fails, or the backup is damaged or forged
    */
   public SealedBackup.Label open(BackupFileJson file, OutputStream content)
@@ -89,7 +93,8 @@ public record BackupDownloader(
         Files.write(copy, piece, StandardOpenOption.APPEND);
       }
       SealedBackup backup = SealedBackup.read(name, copy);
-      // Check that the backup belongs to the expected region, so that a restore cannot hand one site's secrets to another site.
+      // Check that the backup belongs to the expected region, so that a restore cannot hand one
+      // site's secrets to another site.
       if (!backup.label().region().equals(file.region())) {
         throw new IOException(name + ": belongs to another machine");
       }

@@ -189,8 +189,10 @@ public record ClientSettings(
     throw CommandFailure.usage(name + ": must be http://host:port");
   }
 
-  /** Validates the path of a PEM file of CA certificates. Returns empty if no path is given.
- * @param name the option or variable that supplied the path, for error messages
+  /**
+   * Validates the path of a PEM file of CA certificates. Returns empty if no path is given.
+   *
+   * @param name the option or variable that supplied the path, for error messages
    * @throws CommandFailure with {@code USAGE} if no certificates can be read from the file
    */
   public static Optional<Path> authorities(String name, String file) throws CommandFailure {
@@ -209,7 +211,10 @@ public record ClientSettings(
     return new ClientSettings(endpoint, accessKey, authorities, certificates, owner);
   }
 
-  /** Returns the given query parameters, adding {@code account} if an account is being impersonated and the API path supports it. */
+  /**
+   * Returns the given query parameters, adding {@code account} if an account is being impersonated
+   * and the API path supports it.
+   */
   List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);
     if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) {

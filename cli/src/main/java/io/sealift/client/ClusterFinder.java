@@ -53,8 +53,12 @@ public final class ClusterFinder {
     this(environment, note -> {});
   }
 
-  /** Creates a finder.
- * @param notes receives a message when the finder waits for a local cluster to start, or when it ignores {@code SEALIFT_LOGIN} */
+  /**
+   * Creates a finder.
+   *
+   * @param notes receives a message when the finder waits for a local cluster to start, or when it
+   *     ignores {@code SEALIFT_LOGIN}
+   */
   public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
     this.environment = Map.copyOf(environment);
     this.notes = notes;
@@ -110,11 +114,11 @@ public final class ClusterFinder {
         ClientSettings.endpoint(
             ClientSettings.CONSOLE,
             found.values().getOrDefault(ClientSettings.CONSOLE, settings.endpoint().toString()));
-    Optional<ClusterStatusLock> listening =
+    Optional<TrialClusterStartupLock> listening =
         found
             .directory()
-            .map(root -> ClusterStatusLock.listening(root, console.getPort()))
-            .filter(ClusterStatusLock::isInUse);
+            .map(root -> TrialClusterStartupLock.listening(root, console.getPort()))
+            .filter(TrialClusterStartupLock::isInUse);
     return new Cluster(
         settings,
         found.source().get(),
@@ -248,7 +252,7 @@ public final class ClusterFinder {
   }
 
   private void awaitStart(Path directory) throws InterruptedException, CommandFailure {
-    ClusterStatusLock starting = ClusterStatusLock.starting(directory);
+    TrialClusterStartupLock starting = TrialClusterStartupLock.starting(directory);
     if (starting.isSet()) {
       notes.accept("waiting for the cluster in %s to start".formatted(directory));
       RetryLoop retries = new RetryLoop(Backoff.NEARBY, START_TIMEOUT);

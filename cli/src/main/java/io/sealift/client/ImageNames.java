@@ -24,7 +24,10 @@ public final class ImageNames {
     return job.name().orElse("-") + job.version().map(number -> ":" + number).orElse("");
   }
 
-  /** Returns the image's name without a version: {@code web}, or {@code ACCOUNT/web} for a shared image. */
+  /**
+   * Returns the image's name without a version: {@code web}, or {@code ACCOUNT/web} for a shared
+   * image.
+   */
   public static String name(ImageJson image) {
     // Prefix the owner if the image belongs to another account. An empty key name shows that,
     // because only the owner sees the key.

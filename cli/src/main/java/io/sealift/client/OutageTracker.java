@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  * when it ends. Thread-safe.
  */
 final class OutageTracker {
-  /** The timeout for first reaching a coordinator. Chosen so that a command fails within 5 seconds, including JVM startup. */
+  /**
+   * The timeout for first reaching a coordinator. Chosen so that a command fails within 5 seconds,
+   * including JVM startup.
+   */
   private static final Duration FIRST_CONTACT = Duration.ofSeconds(4);
 
   /** The minimum connect timeout: three round trips of 600 ms and one retransmission. */
@@ -42,7 +45,10 @@ final class OutageTracker {
     return reached;
   }
 
-  /** Returns the load average per CPU, clamped to the range 1 to 8. It scales timeouts, so that a slow TLS handshake on a busy machine is not mistaken for a dead link. */
+  /**
+   * Returns the load average per CPU, clamped to the range 1 to 8. It scales timeouts, so that a
+   * slow TLS handshake on a busy machine is not mistaken for a dead link.
+   */
   static long load() {
     try {
       double running =
@@ -59,7 +65,10 @@ final class OutageTracker {
     return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
   }
 
-  /** Whether there is still time to retry the first connection: less than half of {@link #FIRST_CONTACT} has elapsed. */
+  /**
+   * Whether there is still time to retry the first connection: less than half of {@link
+   * #FIRST_CONTACT} has elapsed.
+   */
   boolean isEarly() {
     return age().multipliedBy(2).compareTo(FIRST_CONTACT) < 0;
   }

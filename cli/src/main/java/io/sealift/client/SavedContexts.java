@@ -56,7 +56,7 @@ public final class SavedContexts {
     try {
       RootPathChecks.requireSafeContent(file.get());
       Content saved =
-          ClientCodec.file(file.get(), Content.class)
+          ClientStateFileCodec.file(file.get(), Content.class)
               .read()
               .orElse(new Content(Optional.empty(), Map.of()));
       saved.contexts().forEach((name, variables) -> contexts.put(name, new TreeMap<>(variables)));
@@ -131,7 +131,10 @@ public final class SavedContexts {
         .map(saved -> saved.get(ClientSettings.ACCESS_KEY_ID));
   }
 
-  /** Returns a copy of {@code settings} that uses the access key saved for the cluster at {@code savedFor}. Returns {@code settings} unchanged if no such key is saved. */
+  /**
+   * Returns a copy of {@code settings} that uses the access key saved for the cluster at {@code
+   * savedFor}. Returns {@code settings} unchanged if no such key is saved.
+   */
   public ClientSettings withSavedKey(ClientSettings settings, URI savedFor) {
     String name = nameFor(new ClientSettings(savedFor, settings.accessKey(), Optional.empty()));
     Map<String, String> saved = contexts.getOrDefault(name, Map.of());
@@ -195,7 +198,9 @@ public final class SavedContexts {
     return name;
   }
 
-  /** Returns the trial cluster's directory, if the named context was created by {@code sealift up}. */
+  /**
+   * Returns the trial cluster's directory, if the named context was created by {@code sealift up}.
+   */
   Optional<Path> trialOf(String name) {
     return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
   }
@@ -227,6 +232,6 @@ public final class SavedContexts {
             () -> CommandFailure.usage("HOME is not set: there is no place to save contexts"));
 
     Directories.createPrivate(Objects.requireNonNull(target.getParent()));
-    ClientCodec.file(target, Content.class).update(new Content(chosen, contexts));
+    ClientStateFileCodec.file(target, Content.class).update(new Content(chosen, contexts));
   }
 }

@@ -3,7 +3,9 @@ package io.sealift.client;
 import io.sealift.model.release.NewerReleaseException;
 import java.io.IOException;
 
-/** Thrown when this machine's Sealift must be upgraded. The message says what requires the upgrade. */
+/**
+ * Thrown when this machine's Sealift must be upgraded. The message says what requires the upgrade.
+ */
 public final class UpgradeNeededException extends IOException {
   private UpgradeNeededException(String message, NewerReleaseException cause) {
     super(message, cause);

@@ -3,8 +3,8 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.ClusterStatusLock;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.TrialClusterStartupLock;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ class ChosenClusterTest extends WithTransfers {
         trial.resolve("client.env"),
         environment().entrySet().stream().map(Object::toString).toList());
     int port = URI.create(environment().get("SEALIFT_ENDPOINT")).getPort();
-    try (ClusterStatusLock listening = ClusterStatusLock.listening(trial, port)) {
+    try (TrialClusterStartupLock listening = TrialClusterStartupLock.listening(trial, port)) {
       listening.set();
       assertThat(CliRun.of(Map.of(), "region", "list", "--dir=" + trial).exitCode()).isZero();
       piped("", 0, "region", "list", "--dir=trial");
@@ -47,7 +47,8 @@ class ChosenClusterTest extends WithTransfers {
     Path trial = Files.createDirectory(directory.resolve("trial"));
     Map<String, String> user = Map.of("XDG_CONFIG_HOME", directory.toString());
     SavedContexts.of(user).saveTrial(trial, environment());
-    ClusterStatusLock.listening(trial, URI.create(environment().get("SEALIFT_ENDPOINT")).getPort())
+    TrialClusterStartupLock.listening(
+            trial, URI.create(environment().get("SEALIFT_ENDPOINT")).getPort())
         .set()
         .close();
 

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ClientSettings;
 import io.sealift.model.FailureCode;
 import io.sealift.protocol.message.TextSanitizer;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -313,7 +313,7 @@ class CommandLineTest extends WithCoordinator {
     assertThat(headers[2])
         .isEqualTo(
             "sealift-signature:"
-                + RecordSignature.sign(
+                + KafkaRecordSignature.sign(
                     key.secret(),
                     "sealift.copy-requests",
                     "ak-alice",

@@ -4,11 +4,11 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.patch.PatchBuffers;
@@ -344,7 +344,7 @@ final class FakeAgent implements AutoCloseable {
             older.isEmpty() || transfer == TransferMode.FULL
                 ? DeltaBase.none()
                 : DeltaBase.open(() -> open(older, disk(older)), geometry);
-        CheckedBlock buffer = new CheckedBlock(geometry.blockSizeBytes())) {
+        VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(geometry.blockSizeBytes())) {
       SegmentReceiver receiver =
           new SegmentReceiver(source.hashes(), writer, buffer, StopSignal.NONE);
       receiver.take(version);

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ApiJson;
 import io.sealift.client.layout.ExportFileLayout;
+import io.sealift.client.transfer.AgentTransferPermit;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialExportFile;
-import io.sealift.client.transfer.TransferOffer;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
@@ -112,11 +112,11 @@ class SlowExportTest extends WithTransfers {
     interruptAt(agent.requests.get() + 2);
     exporting("golden:1", output(), "--connections", "1");
     agent.fault = n -> 0;
-    TransferOffer offer =
-        TransferOffer.of(
+    AgentTransferPermit offer =
+        AgentTransferPermit.of(
             ApiJson.decode(
                 ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
-            Proxies.NONE);
+            ProxySettings.NONE);
     Path file = directory.resolve("out.raw.part");
     DiskDownload download =
         new DiskDownload(
@@ -154,20 +154,20 @@ class SlowExportTest extends WithTransfers {
     AtomicReference<JsonNode> answer = new AtomicReference<>();
     proxy.alter("POST /v1/images/.*/download", answer::set);
     exporting("golden:1", output());
-    TransferOffer honest =
-        TransferOffer.of(
+    AgentTransferPermit honest =
+        AgentTransferPermit.of(
             ApiJson.decode(
                 ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
-            Proxies.NONE);
-    TransferOffer.OfferedDisk disk = honest.disks().get(0);
+            ProxySettings.NONE);
+    AgentTransferPermit.OfferedDisk disk = honest.disks().get(0);
     // The wrong certificate makes the client ask for another offer.
-    TransferOffer first =
-        new TransferOffer(
+    AgentTransferPermit first =
+        new AgentTransferPermit(
             honest.agent(),
-            Proxies.NONE,
+            ProxySettings.NONE,
             "0".repeat(64),
             List.of(
-                new TransferOffer.OfferedDisk(
+                new AgentTransferPermit.OfferedDisk(
                     disk.snapshotId(),
                     SnapshotGeometry.ofSize(512),
                     disk.ticket(),

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.disk.DiskFile;
+import io.sealift.client.transfer.AgentTransferPermit;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
-import io.sealift.client.transfer.TransferOffer;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
@@ -105,7 +105,8 @@ class UploadTest extends WithTransfers {
       var unused =
           new ImageUpload(hashed, 1, Duration.ofMinutes(1), TransferMode.PLAIN)
               .run(
-                  TransferOffer.ofUpload(client, json("job list").findValue("jobId").asText()),
+                  AgentTransferPermit.ofUpload(
+                      client, json("job list").findValue("jobId").asText()),
                   (done, total) -> {
                     shown.add(done);
                     reports.release();

@@ -63,7 +63,7 @@ class ClusterFinderTest {
                 new ClusterFinder(environment, notes::add)
                     .find(Optional.of(directory).filter(any -> isNamed), Optional.empty()));
 
-    try (ClusterStatusLock starting = ClusterStatusLock.starting(directory)) {
+    try (TrialClusterStartupLock starting = TrialClusterStartupLock.starting(directory)) {
       starting.set();
       new Thread(search).start();
       assertThat(notes.poll(1, TimeUnit.MINUTES))

@@ -10,7 +10,10 @@ public record AgentId(@JsonValue String value) implements ComparableId<AgentId> 
     IdFormat.requireName("agent id", value);
   }
 
-  /** Builds an agent id from the region's name and a suffix, such as {@code north-1}. A long region name is shortened to a prefix and a hash.
+  /**
+   * Builds an agent id from the region's name and a suffix, such as {@code north-1}. A long region
+   * name is shortened to a prefix and a hash.
+   *
    * @param suffix 1 to 9 lower-case letters or digits
    */
   public static AgentId of(RegionId region, String suffix) {

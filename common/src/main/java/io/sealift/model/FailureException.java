@@ -1,6 +1,9 @@
 package io.sealift.model;
 
-/** Thrown when work fails, is refused or has to stop. The message is one line for users, without secrets. */
+/**
+ * Thrown when work fails, is refused or has to stop. The message is one line for users, without
+ * secrets.
+ */
 public class FailureException extends Exception {
   private final FailureCode code;
 

@@ -14,7 +14,10 @@ import java.util.Map;
 public final class ReadableTime {
   private ReadableTime() {}
 
-  /** Formats a time as {@code 2027-01-01 08:50 UTC}. Use it for text that will be stored or shown on another machine. */
+  /**
+   * Formats a time as {@code 2027-01-01 08:50 UTC}. Use it for text that will be stored or shown on
+   * another machine.
+   */
   public static String utc(Instant time) {
     return format("yyyy-MM-dd HH:mm 'UTC'", time, ZoneOffset.UTC);
   }

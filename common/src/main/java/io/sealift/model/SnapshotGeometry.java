@@ -66,7 +66,9 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
     return ceilDivide(sizeBytes, blockSizeBytes);
   }
 
-  /** Whether both disks have the same block and segment boundaries. Their total sizes may differ. */
+  /**
+   * Whether both disks have the same block and segment boundaries. Their total sizes may differ.
+   */
   public boolean hasSameBlocksAs(SnapshotGeometry other) {
     return blockSizeBytes == other.blockSizeBytes && segmentSizeBytes == other.segmentSizeBytes;
   }

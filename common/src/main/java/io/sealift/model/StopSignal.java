@@ -11,13 +11,17 @@ public interface StopSignal {
   /** The longest wait between two checks, in milliseconds. */
   long CHECK_MILLIS = 100;
 
-  /** Returns normally if the work should continue, and throws otherwise.
+  /**
+   * Returns normally if the work should continue, and throws otherwise.
+   *
    * @throws FailureException if the work must stop, with a reason such as {@code CANCELLED}, {@code
    *     PAUSED} or {@code AGENT_STOPPING}
    */
   void check() throws FailureException;
 
-  /** Whether the work was abandoned because it hangs. If so, its slots may be reused for other work. */
+  /**
+   * Whether the work was abandoned because it hangs. If so, its slots may be reused for other work.
+   */
   default boolean isGivenUp() {
     return false;
   }

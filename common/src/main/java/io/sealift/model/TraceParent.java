@@ -71,7 +71,10 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
     return text.chars().anyMatch(Character::isISOControl);
   }
 
-  /** Whether {@code text} is hexadecimal, is as long as {@code forbidden}, and differs from {@code forbidden}. */
+  /**
+   * Whether {@code text} is hexadecimal, is as long as {@code forbidden}, and differs from {@code
+   * forbidden}.
+   */
   private static boolean isHexOtherThan(String text, String forbidden) {
     return Hex.hasDigits(text, forbidden.length()) && !text.equals(forbidden);
   }

@@ -14,7 +14,10 @@ public enum WriteFailureCause {
   @JsonEnumDefaultValue
   OTHER;
 
-  /** Detects whether the error means a read-only or full disk. Matches the error's text, because the JDK only passes on the C library's message. */
+  /**
+   * Detects whether the error means a read-only or full disk. Matches the error's text, because the
+   * JDK only passes on the C library's message.
+   */
   public static Optional<WriteFailureCause> ofDisk(Throwable error) {
     String message = String.valueOf(error.getMessage()).toLowerCase(Locale.ROOT);
     if (message.contains("no space left") || message.contains("quota exceeded")) {

@@ -80,8 +80,10 @@ class IdsTest {
 
   @Test
   void generationsCountUpFromNone() {
-    assertThat(Generation.NONE.next()).isEqualTo(new Generation(1)).isGreaterThan(Generation.NONE);
-    assertThatIllegalArgumentException().isThrownBy(() -> new Generation(-1));
+    assertThat(EngineGeneration.NONE.next())
+        .isEqualTo(new EngineGeneration(1))
+        .isGreaterThan(EngineGeneration.NONE);
+    assertThatIllegalArgumentException().isThrownBy(() -> new EngineGeneration(-1));
   }
 
   @Test

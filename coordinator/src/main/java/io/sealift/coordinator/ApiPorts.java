@@ -2,8 +2,8 @@ package io.sealift.coordinator;
 
 import io.sealift.coordinator.api.ApiServer;
 import io.sealift.coordinator.api.ApiServices;
-import io.sealift.coordinator.certificate.AuthoritySettings;
-import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.tls.ApiCertificateSelector;
 import io.sealift.security.tls.CertificateFiles;
@@ -75,7 +75,7 @@ record ApiPorts(int api, int metrics) {
     Optional<Path> file =
         settings
             .authority()
-            .flatMap(own -> AuthoritySettings.coordinatorIn(own.directory()))
+            .flatMap(own -> CertificateAuthoritySettings.coordinatorIn(own.directory()))
             .or(settings.kafka()::clientCertificate);
     return file.isPresent()
             && ClusterSocketFactory.authorityName(Pem.certificates(file.get()).get(0)).isPresent()

@@ -2,31 +2,31 @@ package io.sealift.coordinator;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.access.KafkaAccessReconciler;
-import io.sealift.coordinator.access.RemovedRegions;
+import io.sealift.coordinator.access.RegionRemovalMarkers;
 import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.AccessKeyUseTracker;
 import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.KafkaRecordAuthenticator;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.ApiServices;
-import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.audit.KeyRegionLookup;
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource.MachineFiles;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.engine.CommandSender;
-import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.engine.DecisionEngine;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
-import io.sealift.coordinator.engine.KafkaArchive;
 import io.sealift.coordinator.engine.KafkaCommandSender;
+import io.sealift.coordinator.engine.KafkaJobArchive;
 import io.sealift.coordinator.engine.OutboxMessageFactory;
 import io.sealift.coordinator.engine.SpaceCheckingCommandSender;
 import io.sealift.coordinator.engine.TaskLagMonitor;
@@ -64,7 +64,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
@@ -103,34 +103,36 @@ public final class Coordinator implements AutoCloseable {
   private final ProgressAggregator progress = new ProgressAggregator();
   private final CoordinatorSettings settings;
   private final String coordinatorId;
-  private final AdministratorAccount administrator;
+  private final AdministratorAccountBootstrap administrator;
   private final SecretSealer sealer;
   private final JournalHighWaterMark mark;
-  private final Telemetry telemetry;
-  private final CoordinatorAudit audits;
+  private final RoleMetricsRegistry telemetry;
+  private final CoordinatorAuditLogger audits;
   private final EnginePolicy policy;
   private final KafkaAccessReconciler kafkaAccess;
   private final ClusterCertificates certificates;
-  private final ClusterBackups backups;
+  private final ClusterBackupService backups;
   private final CountDownLatch accounts = new CountDownLatch(1);
   private volatile boolean isCaughtUp;
   private ApiPorts ports = new ApiPorts(0, 0);
 
-  private Coordinator(CoordinatorSettings settings, Telemetry telemetry, MachineFiles machine)
+  private Coordinator(
+      CoordinatorSettings settings, RoleMetricsRegistry telemetry, MachineFiles machine)
       throws IOException {
     this.settings = settings;
     this.telemetry = telemetry;
     Directories.create(settings.dataDirectory());
-    CoordinatorFiles files = new CoordinatorFiles(settings.dataDirectory());
+    CoordinatorDataDirectory files = new CoordinatorDataDirectory(settings.dataDirectory());
     // Do this before writing any file: it fails if the cluster has an unsupported data format.
     this.mark = JournalHighWaterMark.open(files.journalMark());
     this.coordinatorId =
         settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
     this.sealer = SecretSealer.open(files.secrets());
-    this.administrator = new AdministratorAccount(files.administrator(), ids, sealer, clock);
+    this.administrator =
+        new AdministratorAccountBootstrap(files.administrator(), ids, sealer, clock);
     var trail = AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
-    this.audits = opened(new CoordinatorAudit(trail, KeyRegionLookup.of(view)));
-    RemovedRegions removals = new RemovedRegions(files.removedRegions());
+    this.audits = opened(new CoordinatorAuditLogger(trail, KeyRegionLookup.of(view)));
+    RegionRemovalMarkers removals = new RegionRemovalMarkers(files.removedRegions());
     this.policy =
         new EnginePolicy(
             settings.maxTargets(),
@@ -148,7 +150,8 @@ public final class Coordinator implements AutoCloseable {
                 view,
                 removals,
                 clock));
-    String forSites = settings.authority().flatMap(AuthoritySettings::joinKafka).orElse(servers);
+    String forSites =
+        settings.authority().flatMap(CertificateAuthoritySettings::joinKafka).orElse(servers);
     this.certificates =
         opened(new ClusterCertificates(settings.authority(), forSites, view, clock));
     this.backups = settings.backups(machine, view, clock);
@@ -174,18 +177,20 @@ public final class Coordinator implements AutoCloseable {
     // Announce the ticket key to agents before the engine and the API start signing tickets.
     Duration interval = TicketKeyAnnouncer.INTERVAL;
     var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, health, clock, interval));
-    JobEngine engine = opened(startEngine(kafka, tickets, health, followed));
+    DecisionEngine engine = opened(startEngine(kafka, tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
     announcer.publishAddresses(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine));
     opened(
-        agents.diagnoses().persistIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
+        agents
+            .diagnoses()
+            .persistIn(new CoordinatorDataDirectory(settings.dataDirectory()).diagnoses()));
     var listener = new AgentRegistrationListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
     opened(new ProgressReportConsumer(progress, view::visit, clock).start(kafka, regions, health));
-    KafkaArchive archive = opened(new KafkaArchive(kafka, health));
+    KafkaJobArchive archive = opened(new KafkaJobArchive(kafka, health));
     KafkaNonceLog nonceLog = opened(new KafkaNonceLog(kafka, nonces, health, ids, clock));
     nonceLog.awaitCaughtUp(JOURNAL_TIMEOUT);
     watch(
@@ -244,7 +249,7 @@ public final class Coordinator implements AutoCloseable {
    * @throws IOException if its files or its port cannot be used
    * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
    */
-  public static Coordinator start(CoordinatorSettings settings, Telemetry telemetry)
+  public static Coordinator start(CoordinatorSettings settings, RoleMetricsRegistry telemetry)
       throws IOException, InterruptedException, TimeoutException {
     return start(settings, telemetry, reason -> {}, Map::of);
   }
@@ -252,7 +257,7 @@ public final class Coordinator implements AutoCloseable {
   /** Starts a coordinator. While Kafka is unreachable, tells the {@code waits} callback why. */
   public static Coordinator start(
       CoordinatorSettings settings,
-      Telemetry telemetry,
+      RoleMetricsRegistry telemetry,
       Consumer<String> waits,
       MachineFiles machine)
       throws IOException, InterruptedException, TimeoutException {
@@ -305,16 +310,16 @@ public final class Coordinator implements AutoCloseable {
     return part;
   }
 
-  private JobEngine startEngine(
+  private DecisionEngine startEngine(
       KafkaSettings kafka, TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
     UserEventRouter events = new UserEventRouter(progress::of, ids, kafkaAccess.servesProducers());
-    return JobEngine.start(
+    return DecisionEngine.start(
         kafka,
-        new JobEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
+        new DecisionEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
         () -> new EngineDecider(policy, ids, sealer.signer().verifier()),
         new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
         new OutboxMessageFactory(events, tickets, sealer.signer(), administrator),
-        new JobEngine.EngineEnvironment(
+        new DecisionEngine.EngineEnvironment(
             clock, telemetry.registry(), followed, mark, health, audits));
   }
 

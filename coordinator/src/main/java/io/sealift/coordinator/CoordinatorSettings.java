@@ -1,12 +1,12 @@
 package io.sealift.coordinator;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.api.ApiSettings;
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.JournalTopicClient;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
@@ -75,7 +75,7 @@ public record CoordinatorSettings(
     LegacySignaturePolicy oldSignature,
     Optional<RegionId> kmsRegion,
     Optional<CertificateFiles> certificate,
-    Optional<AuthoritySettings> authority,
+    Optional<CertificateAuthoritySettings> authority,
     AuditSettings audit) {
 
   private static final ConfigKey<String> ID =
@@ -242,7 +242,7 @@ public record CoordinatorSettings(
 
   /** All settings, for the reference page. */
   public static final List<ConfigKey<?>> KEYS =
-      Stream.of(OWN_KEYS, AuthoritySettings.KEYS, AuditSettings.KEYS)
+      Stream.of(OWN_KEYS, CertificateAuthoritySettings.KEYS, AuditSettings.KEYS)
           .flatMap(List::stream)
           .toList();
 
@@ -261,19 +261,24 @@ public record CoordinatorSettings(
     regions = Set.copyOf(regions);
   }
 
-  ClusterBackups backups(
+  ClusterBackupService backups(
       HeadOfficeBackupSource.MachineFiles machine, ClusterStateReplica view, Clock clock) {
-    CoordinatorFiles files = new CoordinatorFiles(dataDirectory);
+    CoordinatorDataDirectory files = new CoordinatorDataDirectory(dataDirectory);
     var source = new HeadOfficeBackupSource(files, new JournalTopicClient(kafka), machine);
-    return new ClusterBackups(files, backupDirectory, source, view, clock, new MonotonicClock());
+    return new ClusterBackupService(
+        files, backupDirectory, source, view, clock, new MonotonicClock());
   }
 
   /**
-   * Validates the API's configured TLS certificate, and returns its problems. The list is empty if a certificate from the cluster's authority is available as a fallback, so that a lost public certificate does not block startup or a restore.
+   * Validates the API's configured TLS certificate, and returns its problems. The list is empty if
+   * a certificate from the cluster's authority is available as a fallback, so that a lost public
+   * certificate does not block startup or a restore.
    */
   private static List<String> certificateProblems(ConfigValues values) {
     Optional<Path> own =
-        values.find(AuthoritySettings.DIRECTORY).flatMap(AuthoritySettings::coordinatorIn);
+        values
+            .find(CertificateAuthoritySettings.DIRECTORY)
+            .flatMap(CertificateAuthoritySettings::coordinatorIn);
     Optional<CertificateFiles> files = TLS.read(values);
     boolean hasSubstitute =
         own.isPresent()
@@ -289,7 +294,8 @@ public record CoordinatorSettings(
   }
 
   /**
-   * Finds a setting that names an unknown region. Without this check, a typo in a region's name could silently disable its encryption requirement.
+   * Finds a setting that names an unknown region. Without this check, a typo in a region's name
+   * could silently disable its encryption requirement.
    */
   Optional<String> unknownRegion(Predicate<RegionId> isInJournal) {
     Map<ConfigKey<?>, Stream<RegionId>> named =
@@ -355,7 +361,7 @@ public record CoordinatorSettings(
         values.get(OLD_SIGNATURE) ? LegacySignaturePolicy.ACCEPTED : LegacySignaturePolicy.REFUSED,
         values.find(KMS_REGION),
         TLS.read(values),
-        AuthoritySettings.of(values),
+        CertificateAuthoritySettings.of(values),
         AuditSettings.of(values));
   }
 }

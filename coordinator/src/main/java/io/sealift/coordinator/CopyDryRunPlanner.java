@@ -1,6 +1,6 @@
 package io.sealift.coordinator;
 
-import io.sealift.coordinator.api.rest.DryRun;
+import io.sealift.coordinator.api.rest.CopyDryRunChecker;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.CopyEstimator;
@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  * the same checks as the engine, and the free space that agents report.
  */
 public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantSource clock)
-    implements DryRun {
+    implements CopyDryRunChecker {
   @Override
   public List<PlannedTarget> check(ClusterState state, AccountId account, CopyRequest request) {
     DryRunResult survey =

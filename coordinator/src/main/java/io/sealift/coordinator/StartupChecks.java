@@ -1,15 +1,15 @@
 package io.sealift.coordinator;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.engine.DecisionEngine;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.runtime.schedule.Backoff;
@@ -60,7 +60,7 @@ record StartupChecks(
    * Waits until the administrator's account exists. In a new cluster, the owner of the engine
    * creates it. Until then, the API would refuse the administrator's signature.
    */
-  void awaitAccounts(CountDownLatch accounts, JobEngine engine, Set<RegionId> regions)
+  void awaitAccounts(CountDownLatch accounts, DecisionEngine engine, Set<RegionId> regions)
       throws InterruptedException {
     long deadline = System.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
     while (!accounts.await(ENGINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -90,13 +90,14 @@ record StartupChecks(
   }
 
   /**
-   * Refuses to start if the journal has lost records, because the remaining records would be mistaken for the complete state.
+   * Refuses to start if the journal has lost records, because the remaining records would be
+   * mistaken for the complete state.
    */
   private void requireWholeJournal() throws IOException {
     Optional<EngineClaim> claim =
         view.read(state -> state.find(EngineClaim.class, EngineClaim.KEY));
     Optional<String> problem =
-        mark.problem(claim.map(EngineClaim::generation).orElse(Generation.NONE));
+        mark.problem(claim.map(EngineClaim::generation).orElse(EngineGeneration.NONE));
     if (problem.isPresent()) {
       throw new IOException(problem.get());
     }
@@ -113,7 +114,7 @@ record StartupChecks(
                   + " copy the file from a coordinator of that cluster, or run sealift restore"
                   + " BACKUPS")
               .formatted(
-                  new CoordinatorFiles(settings.dataDirectory()).secrets(),
+                  new CoordinatorDataDirectory(settings.dataDirectory()).secrets(),
                   settings.kafka().bootstrapServers()));
     }
   }

@@ -20,7 +20,7 @@ import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +44,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
       KafkaReporter reporter,
       ClusterSession session,
       AgentServices services,
-      CoordinatorTime time,
+      CoordinatorTimeEstimator time,
       Supplier<Optional<String>> whyNotReady) {}
 
   private final RegionAgentSettings settings;

@@ -1,8 +1,8 @@
 package io.sealift.agent;
 
 import io.sealift.agent.server.BlockServer;
+import io.sealift.agent.server.BlockingFutures;
 import io.sealift.agent.server.ControlServer;
-import io.sealift.agent.server.Futures;
 import io.sealift.agent.server.LocalAddressResolver;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.MachineAddresses;
@@ -51,7 +51,7 @@ final class AgentEndpoints {
   }
 
   private int open(BiFunction<String, Integer, Future<Integer>> listen, int port) {
-    return Futures.await(listen.apply(settings.bindHost(), port), "open port " + port);
+    return BlockingFutures.await(listen.apply(settings.bindHost(), port), "open port " + port);
   }
 
   /** Refreshes this machine's network addresses, and returns whether any has changed. */
@@ -61,7 +61,9 @@ final class AgentEndpoints {
     return followFirst() || !before.equals(machine);
   }
 
-  /** Refreshes the machine's primary address, and returns whether it has changed. To save traffic, the network lookup runs only if the machine no longer has the previous address.
+  /**
+   * Refreshes the machine's primary address, and returns whether it has changed. To save traffic,
+   * the network lookup runs only if the machine no longer has the previous address.
    */
   private boolean followFirst() {
     if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {

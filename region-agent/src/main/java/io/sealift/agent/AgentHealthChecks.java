@@ -2,7 +2,7 @@ package io.sealift.agent;
 
 import io.sealift.agent.kms.vault.VaultSettings;
 import io.sealift.agent.store.s3.BucketSettings;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.operations.doctor.NetworkChecks;
@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Health checks for an agent's configured disks, certificates and network. Both {@code sealift doctor} and the agent itself run them.
+/**
+ * Health checks for an agent's configured disks, certificates and network. Both {@code sealift
+ * doctor} and the agent itself run them.
  */
 public record AgentHealthChecks(RegionAgentSettings settings) {
   /**
@@ -67,7 +69,7 @@ public record AgentHealthChecks(RegionAgentSettings settings) {
             results.addAll(
                 isCutOff
                     ? List.of(CheckResult.notChecked("port", "the ports of " + source.region()))
-                    : NetworkChecks.agent(source, Proxies.NONE));
+                    : NetworkChecks.agent(source, ProxySettings.NONE));
           }
           return results;
         });

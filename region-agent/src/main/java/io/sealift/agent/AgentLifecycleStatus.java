@@ -85,7 +85,9 @@ final class AgentLifecycleStatus {
     return joined;
   }
 
-  /** Returns a future that completes when the agent starts to work offline: it cannot join the cluster, but serves hosts from its saved view.
+  /**
+   * Returns a future that completes when the agent starts to work offline: it cannot join the
+   * cluster, but serves hosts from its saved view.
    */
   CompletableFuture<Void> servesAlone() {
     return servesAlone;

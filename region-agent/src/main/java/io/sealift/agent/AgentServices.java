@@ -15,8 +15,8 @@ import io.sealift.agent.grant.SourceManifestCache;
 import io.sealift.agent.intake.AgentRegistryUpdater;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.kms.CachingKeyWrapper;
+import io.sealift.agent.kms.DataKeyCache;
 import io.sealift.agent.kms.KeyAuditContext;
-import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.link.LinkProbeScheduler;
 import io.sealift.agent.patch.PatchService;
@@ -24,9 +24,9 @@ import io.sealift.agent.pull.InboundLinks;
 import io.sealift.agent.pull.SourceRegionClients;
 import io.sealift.agent.server.AgentHttpServer;
 import io.sealift.agent.server.BlockServer;
+import io.sealift.agent.server.BlockingFutures;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
-import io.sealift.agent.server.Futures;
 import io.sealift.agent.server.HostApiHandler;
 import io.sealift.agent.server.LocalAddressResolver;
 import io.sealift.agent.server.ManagementPort;
@@ -56,7 +56,7 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.http.BlockConnection;
-import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RecordAgeEstimator;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
@@ -66,7 +66,7 @@ import io.sealift.protocol.message.ReportMessage.StoreInventory;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.runtime.schedule.MonotonicClock;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Future;
@@ -103,7 +103,7 @@ final class AgentServices implements AutoCloseable {
   private final CipherSelfTest selfTest = CipherSelfTest.run();
   private final BlockClient blockClient;
   private final InboundLinks links;
-  private final KeyCache<SourceSnapshot> grantedKeys = new KeyCache<>(steady);
+  private final DataKeyCache<SourceSnapshot> grantedKeys = new DataKeyCache<>(steady);
   private final CachingKeyWrapper keys;
 
   private final AttemptRunner runner;
@@ -126,7 +126,7 @@ final class AgentServices implements AutoCloseable {
       RegionAgentSettings settings,
       OpenedStore opened,
       Dependencies parts,
-      Telemetry telemetry,
+      RoleMetricsRegistry telemetry,
       Supplier<Optional<String>> whyNotReady)
       throws StoreException {
     Kms kms = parts.kms();
@@ -238,7 +238,8 @@ final class AgentServices implements AutoCloseable {
             clock));
   }
 
-  private ManagementPort management(Telemetry telemetry, Supplier<Optional<String>> whyNotReady) {
+  private ManagementPort management(
+      RoleMetricsRegistry telemetry, Supplier<Optional<String>> whyNotReady) {
     return new ManagementPort(
         certificate -> new ManagementServer(vertx, telemetry, whyNotReady, certificate),
         () -> LocalAddressResolver.of(settings.management().bindHost()),
@@ -305,7 +306,7 @@ final class AgentServices implements AutoCloseable {
 
   AgentRegistryUpdater addressListener(DirectiveListener next) {
     AgentRegistryUpdater addresses =
-        new AgentRegistryUpdater(agents, steady, new RecordAge(clock), next);
+        new AgentRegistryUpdater(agents, steady, new RecordAgeEstimator(clock), next);
     next.observedBy(addresses::onDirective);
     return addresses;
   }
@@ -376,9 +377,9 @@ final class AgentServices implements AutoCloseable {
 
   /** Accepts no new requests, and gives running transfers this much time to end. */
   void drain(Duration grace) {
-    Futures.await(
+    BlockingFutures.await(
         Future.join(blockServer.drain(grace), controlServer.drain(grace)),
-        grace.plus(Futures.TIMEOUT),
+        grace.plus(BlockingFutures.TIMEOUT),
         "drain the ports");
   }
 
@@ -389,12 +390,13 @@ final class AgentServices implements AutoCloseable {
     management.close();
     transfers.close();
     patches.close();
-    Futures.await(Future.join(blockServer.close(), controlServer.close()), "close the ports");
+    BlockingFutures.await(
+        Future.join(blockServer.close(), controlServer.close()), "close the ports");
     blockClient.close();
     grantedKeys.close();
     keys.cache().close();
 
-    Futures.await(vertx.close(), "stop the servers");
+    BlockingFutures.await(vertx.close(), "stop the servers");
     storeLock.close();
   }
 }

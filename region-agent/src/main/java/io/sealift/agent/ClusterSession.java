@@ -35,7 +35,7 @@ import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.tls.ReloadingCertificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -89,7 +89,7 @@ final class ClusterSession {
       RegionKeyRing keyRing,
       KeyRingMonitor keyRingWatch,
       KeyDirectiveTracker knownKeys,
-      CoordinatorTime time,
+      CoordinatorTimeEstimator time,
       SiteViewService hosts) {}
 
   /** Creates the session. It uses the network only after {@link #start}. */
@@ -294,7 +294,9 @@ final class ClusterSession {
     }
   }
 
-  /** Blocks while the key ring directive is too new for this agent to read. Otherwise the agent would conclude that its region has no key ring, and might create one.
+  /**
+   * Blocks while the key ring directive is too new for this agent to read. Otherwise the agent
+   * would conclude that its region has no key ring, and might create one.
    */
   private void awaitRingDirective() throws InterruptedException {
     KeyDirectiveTracker keys = site.knownKeys();

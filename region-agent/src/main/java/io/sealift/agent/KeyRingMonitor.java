@@ -2,7 +2,7 @@ package io.sealift.agent;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RandomIdSource;
@@ -24,16 +24,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the agent's key ring with the journal, at the start and then every two seconds, and
- * reports the differences. If the region's key ring is missing, startup fails, while a running agent waits for the ring to return. During an outage of Vault or the bucket, the agent always waits, even at startup.
+ * reports the differences. If the region's key ring is missing, startup fails, while a running
+ * agent waits for the ring to return. During an outage of Vault or the bucket, the agent always
+ * waits, even at startup.
  *
- * <p>Used first by the startup thread, then by the monitor's background thread. Any thread may call {@link #protection}.
+ * <p>Used first by the startup thread, then by the monitor's background thread. Any thread may call
+ * {@link #protection}.
  */
 final class KeyRingMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingMonitor.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
   // The interval for re-sending the key ring report until a coordinator accepts the ring. It is
-// short because a Kafka broker may delay a response until the next one is ready.
+  // short because a Kafka broker may delay a response until the next one is ready.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -66,7 +69,10 @@ final class KeyRingMonitor implements AutoCloseable {
     this.storeIsEmpty = storeIsEmpty;
   }
 
-  /** Waits until a coordinator has confirmed that the key ring belongs to this region, then starts the periodic checks. Call this after a coordinator has accepted the store, so that all directives about the key ring have arrived.
+  /**
+   * Waits until a coordinator has confirmed that the key ring belongs to this region, then starts
+   * the periodic checks. Call this after a coordinator has accepted the store, so that all
+   * directives about the key ring have arrived.
    *
    * @throws KmsException if the directory does not hold the region's ring
    */
@@ -167,7 +173,9 @@ final class KeyRingMonitor implements AutoCloseable {
     }
   }
 
-  /** Sends the key ring report, with a flag for whether the store has snapshots. The store is queried here instead of at every check, to save S3 requests.
+  /**
+   * Sends the key ring report, with a flag for whether the store has snapshots. The store is
+   * queried here instead of at every check, to save S3 requests.
    */
   private void send(KeyRingChecked report) {
     reporter.accept(report.withHasSnapshots(!storeIsEmpty.getAsBoolean()));
@@ -196,7 +204,7 @@ final class KeyRingMonitor implements AutoCloseable {
         if (accepted.ringId().filter(id -> !id.equals(findings.ringId())).isPresent()) {
           problem = Optional.of(advice("%s holds another key ring than region %s's"));
         }
-      } else if (KeyRingLocation.cameFromBucket(settings.storeDirectory())
+      } else if (KeyRingLocator.cameFromBucket(settings.storeDirectory())
           && !ring.location().isInBucket()) {
         problem =
             Optional.of(

@@ -33,8 +33,8 @@ record OpenedStore(
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
         // Agents can share a bucket only with conditional writes and Vault. If the bucket is
-// untested and Vault is not configured, assume that conditional writes work, so that
-// the user is told about the missing Vault instead.
+        // untested and Vault is not configured, assume that conditional writes work, so that
+        // the user is told about the missing Vault instead.
         location.sharedFiles().isPresent() || (!isChecked && settings.keys().vault().isEmpty()));
   }
 }

@@ -6,7 +6,7 @@ import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.server.HostApiHandler;
 import io.sealift.agent.site.HostAuthorizer;
@@ -23,8 +23,8 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.CertificateGauges;
-import io.sealift.runtime.telemetry.Telemetry;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
@@ -51,7 +51,8 @@ public final class RegionAgent implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionAgent.class);
   private static final Duration OFFLINE_STOP = Duration.ofSeconds(3);
 
-  private final CoordinatorTime time = new CoordinatorTime(Clock.systemUTC(), new MonotonicClock());
+  private final CoordinatorTimeEstimator time =
+      new CoordinatorTimeEstimator(Clock.systemUTC(), new MonotonicClock());
   private final Duration stopGrace;
   private final AgentLifecycleStatus status;
   private final AuditTrail audit;
@@ -67,7 +68,7 @@ public final class RegionAgent implements AutoCloseable {
 
   private RegionAgent(
       RegionAgentSettings settings,
-      Telemetry telemetry,
+      RoleMetricsRegistry telemetry,
       AuditTrail audit,
       UnaryOperator<Reporter> reports,
       AgentLifecycleStatus status,
@@ -96,7 +97,7 @@ public final class RegionAgent implements AutoCloseable {
     this.knownKeys = new KeyDirectiveTracker(settings.region());
     this.keyRing =
         new RegionKeyRing(
-            new KeyRingLocation(
+            new KeyRingLocator(
                 settings.keys(),
                 entry.location()::sharedFiles,
                 telemetry.registry(),
@@ -133,7 +134,10 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private AgentServices servicesOrClose(
-      RegionAgentSettings settings, Telemetry telemetry, Reporter reports, HostAuthorizer access)
+      RegionAgentSettings settings,
+      RoleMetricsRegistry telemetry,
+      Reporter reports,
+      HostAuthorizer access)
       throws StoreException {
     boolean made = false;
     try {
@@ -162,7 +166,7 @@ public final class RegionAgent implements AutoCloseable {
         services.endpoints()::ports);
   }
 
-  private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) {
+  private Kms keyService(RegionAgentSettings settings, RoleMetricsRegistry telemetry) {
     return new MonitoredKms(
         keyRing.keyService(),
         settings.region(),
@@ -180,18 +184,20 @@ public final class RegionAgent implements AutoCloseable {
    *     it
    * @throws IOException if the audit log cannot be written
    */
-  public static RegionAgent start(RegionAgentSettings settings, Telemetry telemetry)
+  public static RegionAgent start(RegionAgentSettings settings, RoleMetricsRegistry telemetry)
       throws StoreException, KmsException, IOException {
     return start(settings, telemetry, UnaryOperator.identity());
   }
 
-  /** Starts an agent, and blocks until it accepts tasks. {@code reports} decorates the agent's {@link Reporter}, which lets tests simulate a hostile agent.
+  /**
+   * Starts an agent, and blocks until it accepts tasks. {@code reports} decorates the agent's
+   * {@link Reporter}, which lets tests simulate a hostile agent.
    *
    * @throws StoreException if the store is not the region's, or this agent is running already
    * @throws KmsException if the key ring is not the region's, or no password opens it
    */
   public static RegionAgent start(
-      RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
+      RegionAgentSettings settings, RoleMetricsRegistry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
     var status =
         new AgentLifecycleStatus(new KafkaHealth(telemetry.registry()), line -> {}, line -> {});
@@ -206,7 +212,7 @@ public final class RegionAgent implements AutoCloseable {
 
   private static RegionAgent start(
       RegionAgentSettings settings,
-      Telemetry telemetry,
+      RoleMetricsRegistry telemetry,
       UnaryOperator<Reporter> reports,
       AgentLifecycleStatus status,
       CompletableFuture<?> started,
@@ -252,7 +258,7 @@ public final class RegionAgent implements AutoCloseable {
    */
   public static RegionAgent startAllowingOffline(
       RegionAgentSettings settings,
-      Telemetry telemetry,
+      RoleMetricsRegistry telemetry,
       Consumer<String> waits,
       Consumer<String> serves)
       throws StoreException, KmsException, IOException {
@@ -304,7 +310,9 @@ public final class RegionAgent implements AutoCloseable {
     return services.managementEndpoint();
   }
 
-  /** Returns a future that completes with a one-line reason if the agent fails fatally. The caller must then close the agent.
+  /**
+   * Returns a future that completes with a one-line reason if the agent fails fatally. The caller
+   * must then close the agent.
    */
   public CompletionStage<String> failure() {
     return status.failure();

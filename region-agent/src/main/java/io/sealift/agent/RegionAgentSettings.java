@@ -6,9 +6,9 @@ import io.sealift.agent.intake.IdleState;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.file.DirectoryLocation;
-import io.sealift.agent.store.s3.BucketLocation;
+import io.sealift.agent.store.file.DirectoryStoreLocation;
 import io.sealift.agent.store.s3.BucketSettings;
+import io.sealift.agent.store.s3.BucketStoreLocation;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
@@ -75,14 +75,15 @@ public record RegionAgentSettings(
       Path storeDirectory, Optional<BucketSettings> bucket, MeterRegistry meters)
       throws StoreException {
     return bucket.isPresent()
-        ? new BucketLocation(bucket.get(), storeDirectory, meters)
-        : new DirectoryLocation(storeDirectory);
+        ? new BucketStoreLocation(bucket.get(), storeDirectory, meters)
+        : new DirectoryStoreLocation(storeDirectory);
   }
 
   /**
    * Where metrics and health are served.
    *
-   * @param bindHost address or name to listen on. If the name resolves to several machines, the server listens on this machine's current address
+   * @param bindHost address or name to listen on. If the name resolves to several machines, the
+   *     server listens on this machine's current address
    * @param certificate enables TLS
    */
   public record Management(String bindHost, Optional<CertificateFiles> certificate) {}

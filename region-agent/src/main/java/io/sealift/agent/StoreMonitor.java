@@ -71,7 +71,9 @@ final class StoreMonitor {
     }
   }
 
-  /** Advances the timers that detect a hung store. Must be called once a second. Time is measured by counting calls, so that suspending the process does not cause a timeout.
+  /**
+   * Advances the timers that detect a hung store. Must be called once a second. Time is measured by
+   * counting calls, so that suspending the process does not cause a timeout.
    */
   void tick(boolean hasAttempts) {
     silentSeconds.incrementAndGet();

@@ -2,7 +2,7 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.agent.store.StoreAcceptanceTracker.Verdict;
 import io.sealift.agent.store.StoreException;
@@ -25,7 +25,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers the agent's store with a coordinator. The agent does not register itself or take tasks until the store is accepted. Startup fails if the region already uses a different store.
+/**
+ * Registers the agent's store with a coordinator. The agent does not register itself or take tasks
+ * until the store is accepted. Startup fails if the region already uses a different store.
  */
 final class StoreRegistration implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreRegistration.class);
@@ -34,7 +36,9 @@ final class StoreRegistration implements AutoCloseable {
   // Kafka broker may hold back a response for up to two seconds unless another one follows.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
-  /** The maximum number of registration requests for a store that carries another cluster's id. If no request is accepted, the agent fails to start.
+  /**
+   * The maximum number of registration requests for a store that carries another cluster's id. If
+   * no request is accepted, the agent fails to start.
    */
   private static final int FOREIGN_OFFERS = 20;
 
@@ -108,8 +112,7 @@ final class StoreRegistration implements AutoCloseable {
     return new StoreStatus(
         StoreStatus.Kind.S3,
         location.toString(),
-        KeyRingLocation.whyNotShared(
-                opened.hasConditions(), keys.kind() == KeyProtection.Kind.VAULT)
+        KeyRingLocator.whyNotShared(opened.hasConditions(), keys.kind() == KeyProtection.Kind.VAULT)
             .map(UntrustedText::new),
         problem.map(UntrustedText::new),
         writes.problem());
@@ -172,7 +175,10 @@ final class StoreRegistration implements AutoCloseable {
             region);
   }
 
-  /** Whether the store has no snapshots. If the store is unreachable, returns the result from the agent's startup. */
+  /**
+   * Whether the store has no snapshots. If the store is unreachable, returns the result from the
+   * agent's startup.
+   */
   boolean isEmpty() {
     try {
       return location.isEmpty();

@@ -19,7 +19,9 @@ import org.slf4j.LoggerFactory;
 final class WritabilityMonitor {
   private static final Logger LOGGER = LoggerFactory.getLogger(WritabilityMonitor.class);
 
-  /** The number of checks between test writes to a healthy directory. This gives one write a minute, the same rate at which the view is saved.
+  /**
+   * The number of checks between test writes to a healthy directory. This gives one write a minute,
+   * the same rate at which the view is saved.
    */
   private static final int QUIET_CHECKS = 30;
 

@@ -6,12 +6,12 @@ import static io.sealift.agent.TwoVersions.NEW;
 import static io.sealift.agent.TwoVersions.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.envelope.PatchHead;
-import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.PatchCipher;
+import io.sealift.agent.envelope.PatchTable;
 import io.sealift.agent.patch.PatchWriter;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
-import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.PatchKind;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
@@ -66,24 +66,24 @@ class BadPatchTest extends WithTwoVersions {
             : spare.patch(NEW, 0, "pages_south_" + OLD);
     byte[] secret = new DeltaBaseProvider(TwoVersions.snapshots(cluster.north)).secret(KEPT, kind);
     BlockHashes hashes = new TestDisk(ONE, claimed).hashes(0);
-    List<PatchHead.WindowLocation> places = new ArrayList<>();
-    try (OpenedSnapshot opened = TwoVersions.snapshots(cluster.north).open(NEW);
+    List<PatchTable.WindowLocation> places = new ArrayList<>();
+    try (UnlockedSnapshot opened = TwoVersions.snapshots(cluster.north).open(NEW);
         PatchWriter file =
             new PatchWriter(
                 spare,
                 path,
-                new PatchKey.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret),
+                new PatchCipher.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret),
                 0,
                 0)) {
       for (byte[] unit : units) {
         BlockSet block = hashes.blocks().and(BitSet.valueOf(new long[] {1L << places.size()}));
-        PatchHead.WindowLocation place =
-            PatchHead.WindowLocation.at(
-                new PatchHead(hashes, places).fileLength(), block, unit.length);
+        PatchTable.WindowLocation place =
+            PatchTable.WindowLocation.at(
+                new PatchTable(hashes, places).fileLength(), block, unit.length);
         places.add(place);
         file.write(place, new PatchWindow(block, unit));
       }
-      file.complete(new PatchHead(hashes, places));
+      file.complete(new PatchTable(hashes, places));
     }
   }
 
@@ -120,7 +120,7 @@ class BadPatchTest extends WithTwoVersions {
         copying(BLOCK, BLOCK + SHIFT),
         copying(BLOCK, 2 * BLOCK + SHIFT));
     assertThat(wholeBlocksOfCopy()).isEqualTo(1);
-    SealedCopyTest.flip(versions.sharedPatch(0), PatchHead.length(ONE, 0));
+    SealedCopyTest.flip(versions.sharedPatch(0), PatchTable.length(ONE, 0));
 
     assertThat(wholeBlocksOfCopy()).isEqualTo(2);
   }
@@ -134,7 +134,7 @@ class BadPatchTest extends WithTwoVersions {
     long bytes =
         versions.watchedCopy(
             request -> {
-              if (request.contains("bytes=" + PatchHead.length(ONE, 0))
+              if (request.contains("bytes=" + PatchTable.length(ONE, 0))
                   && !isReplaced.getAndSet(true)) {
                 TransferCache.delete(versions.sharedPatch(0));
               }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SegmentOpener;
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.SegmentDecryptor;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.model.AttemptId;
 import io.sealift.model.DataKeyId;
@@ -130,7 +130,7 @@ class CopyCountsTest {
     int blocks = GEOMETRY.blocksIn(0);
     BlockHashes hashes = new TestDisk(GEOMETRY, TestDisk.words(blocks * BLOCK, 1)).hashes(0);
     try (DataKey key = DataKey.generate(new SecureRandom());
-        SegmentSealer sealer = new SegmentSealer(key, content, hashes, salt)) {
+        SegmentEncryptor sealer = new SegmentEncryptor(key, content, hashes, salt)) {
       sealer.seal(0, plain, BLOCK, sealed);
       long before = threads.getCurrentThreadAllocatedBytes();
       for (int block = 1; block < blocks; block++) {
@@ -140,7 +140,7 @@ class CopyCountsTest {
       assertThat(sealing / (blocks - 1)).isLessThan(BLOCK / 16);
 
       byte[] head = sealer.finish(new AttemptId("a-1")).head();
-      try (SegmentOpener opener = new SegmentOpener(key, content, 0, head)) {
+      try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head)) {
         opener.open(blocks - 1, sealed, plain);
         before = threads.getCurrentThreadAllocatedBytes();
         opener.open(blocks - 1, sealed, plain);

@@ -29,8 +29,8 @@ import io.sealift.protocol.message.ReportMessage.TargetPrepared;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SerializedCatalogEntry;
-import io.sealift.protocol.message.SnapshotCommit;
 import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskHeader;
@@ -338,7 +338,7 @@ final class FakeCoordinator implements AutoCloseable {
     List<SegmentFileName> files = receipts.stream().map(CommittedSnapshots::fileOf).toList();
     return region.run(
         new TaskMessage.CommitTarget(
-            head(region), List.of(new SnapshotCommit(plan, prepared, files, CATALOG))));
+            head(region), List.of(new SnapshotToCommit(plan, prepared, files, CATALOG))));
   }
 
   /** Copies a committed snapshot as planned. */

@@ -3,10 +3,10 @@ package io.sealift.agent;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
-import io.sealift.agent.envelope.SealedField;
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.SealedManifestField;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.FailureException;
@@ -26,9 +26,9 @@ import java.util.List;
 record ForgedSnapshot(TestRegion region, SnapshotId id) {
   /** Replaces the blocks of the first segment, under a table with these hashes. */
   void replaceFirstSegment(TestDisk blocks, BlockHashes claimed) throws Exception {
-    try (OpenedSnapshot opened = open();
-        SegmentSealer sealer =
-            new SegmentSealer(
+    try (UnlockedSnapshot opened = open();
+        SegmentEncryptor sealer =
+            new SegmentEncryptor(
                 opened.dataKey(), opened.manifest().context(), claimed, Salts.generate())) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       for (int block : claimed.blocks().numbers()) {
@@ -38,7 +38,7 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
         frames.writeBytes(sealed);
       }
       List<SegmentReceipt> receipts = new ArrayList<>(opened.manifest().segments());
-      SegmentSealer.HeadAndPadding ends = sealer.finish(receipts.get(0).attempt());
+      SegmentEncryptor.HeadAndPadding ends = sealer.finish(receipts.get(0).attempt());
       Path file = FakeCoordinator.file(region, id, 0, ends.receipt().attempt());
       Files.write(file, ends.head());
       Files.write(file, frames.toByteArray(), StandardOpenOption.APPEND);
@@ -49,23 +49,25 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
 
   /** Puts the list of another disk into the manifest. */
   void replaceList(DiskHashes list) throws Exception {
-    try (OpenedSnapshot opened = open()) {
+    try (UnlockedSnapshot opened = open()) {
       List<SegmentReceipt> receipts =
           opened.manifest().segments().stream()
               .filter(receipt -> !list.dataBlocks(receipt.segment()).isEmpty())
               .toList();
-      writeManifest(opened, receipts, SealedField.of(list, opened.dataKey(), id, Salts.generate()));
+      writeManifest(
+          opened, receipts, SealedManifestField.of(list, opened.dataKey(), id, Salts.generate()));
     }
   }
 
-  private OpenedSnapshot open() throws FailureException {
+  private UnlockedSnapshot open() throws FailureException {
     return new CommittedSnapshots(
             region.region, region.services.store(), region.kms, (snapshot, segment) -> {})
         .open(id);
   }
 
   private void writeManifest(
-      OpenedSnapshot opened, List<SegmentReceipt> receipts, SealedField hashes) throws IOException {
+      UnlockedSnapshot opened, List<SegmentReceipt> receipts, SealedManifestField hashes)
+      throws IOException {
     Manifest old = opened.manifest();
     byte[] file =
         ManifestCodec.encode(

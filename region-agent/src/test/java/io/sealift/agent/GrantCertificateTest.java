@@ -7,7 +7,7 @@ import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.transfer.AgentSigner;
-import io.sealift.agent.transfer.SignedCall;
+import io.sealift.agent.transfer.SignedRequestFields;
 import io.sealift.model.AgentId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -19,7 +19,7 @@ import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.security.ticket.TicketVerifier;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -105,14 +105,15 @@ class GrantCertificateTest {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .sslContext(
-                LeafCertificateTrust.pinned(
+                LeafCertificateChecker.pinned(
                     cluster.north.registration().certificateSha256(), shown))
             .build();
     HttpRequest request =
         FakeCoordinator.request(cluster.north, SourceControlPortClient.GRANTS, ticket)
             .header(
-                SignedCall.HEADER,
-                signer.header(new SignedCall("POST", SourceControlPortClient.GRANTS, ticket)))
+                SignedRequestFields.HEADER,
+                signer.header(
+                    new SignedRequestFields("POST", SourceControlPortClient.GRANTS, ticket)))
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     return client.send(request, HttpResponse.BodyHandlers.ofByteArray());
@@ -126,12 +127,12 @@ class GrantCertificateTest {
 
   private HttpResponse<byte[]> manifest(String snapshot, String signedPath) throws Exception {
     String path = SourceControlPortClient.MANIFESTS + snapshot;
-    SignedCall call =
-        new SignedCall("GET", SourceControlPortClient.MANIFESTS + signedPath, pullTicket);
+    SignedRequestFields call =
+        new SignedRequestFields("GET", SourceControlPortClient.MANIFESTS + signedPath, pullTicket);
     return FakeCoordinator.call(
         cluster.north,
         FakeCoordinator.request(cluster.north, path, pullTicket)
-            .header(SignedCall.HEADER, signer.header(call))
+            .header(SignedRequestFields.HEADER, signer.header(call))
             .build());
   }
 
@@ -178,7 +179,8 @@ class GrantCertificateTest {
             () -> {
               try (SSLSocket socket =
                   (SSLSocket)
-                      LeafCertificateTrust.pinned(cluster.north.registration().certificateSha256())
+                      LeafCertificateChecker.pinned(
+                              cluster.north.registration().certificateSha256())
                           .getSocketFactory()
                           .createSocket(port.host(), port.port())) {
                 socket.setEnabledProtocols(new String[] {"TLSv1.2"});

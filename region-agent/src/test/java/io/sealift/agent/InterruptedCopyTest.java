@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.PartialSegmentHead;
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.AttemptId;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class InterruptedCopyTest extends WithTwoVersions {
   private static final SnapshotGeometry ONE = new SnapshotGeometry(16 * BLOCK, BLOCK, 16 * BLOCK);
   private static final SnapshotGeometry LARGE = new SnapshotGeometry(8 << 20, 512 << 10, 8 << 20);
-  private static final int HEAD = SegmentSealer.headLength(ONE, 0);
+  private static final int HEAD = SegmentEncryptor.headLength(ONE, 0);
 
   /** Room for the heads of a file and of HTTP answers. */
   private static final int HEADS = 8 << 10;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.AgentId;
@@ -48,7 +48,7 @@ class KeyRingMonitorTest {
     KeyDirectiveTracker known = new KeyDirectiveTracker(NORTH);
     RegionKeyRing ring =
         new RegionKeyRing(
-            KeyRingLocation.in(keyRing),
+            KeyRingLocator.in(keyRing),
             known,
             Clock.systemUTC(),
             Clock.systemUTC(),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.NewerManifest;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
@@ -18,7 +18,7 @@ import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SnapshotPlan;
-import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationProblem;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -63,13 +63,13 @@ class NewerSnapshotTest {
   }
 
   private Manifest rewrite(String from, String to) throws Exception {
-    try (OpenedSnapshot opened = snapshots.open(ID)) {
+    try (UnlockedSnapshot opened = snapshots.open(ID)) {
       Files.writeString(file, NewerManifest.of(opened.manifest(), opened.dataKey(), from, to));
       return opened.manifest();
     }
   }
 
-  private List<SnapshotProblem> scrub(Manifest manifest) throws Exception {
+  private List<SnapshotVerificationProblem> scrub(Manifest manifest) throws Exception {
     SnapshotVerificationRange check =
         SnapshotVerificationRange.of(manifest.committedAs(Files.readAllBytes(file)), plan.digest());
     var task =
@@ -117,7 +117,7 @@ class NewerSnapshotTest {
     assertThat(cluster.download(north, ID, 0).statusCode()).isEqualTo(426);
     assertThat(scrub(manifest))
         .containsExactly(
-            new SnapshotProblem(
+            new SnapshotVerificationProblem(
                 ID,
                 false,
                 new UntrustedText(

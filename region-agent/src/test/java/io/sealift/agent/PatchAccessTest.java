@@ -10,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.envelope.EnvelopeException;
-import io.sealift.agent.envelope.PatchHead;
-import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.PatchCipher;
+import io.sealift.agent.envelope.PatchTable;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
-import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.PatchKind;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.BlockPortUrlPath;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Who gets a patch, and who can open it. */
 @Tag("gate")
 class PatchAccessTest extends WithTwoVersions {
-  private static final int HEAD = PatchHead.length(SMALL, 0);
+  private static final int HEAD = PatchTable.length(SMALL, 0);
   private static final Optional<TransferTicket.PatchBase> PAIR =
       Optional.of(new TransferTicket.PatchBase(OLD, Optional.of(KEPT)));
 
@@ -75,12 +75,12 @@ class PatchAccessTest extends WithTwoVersions {
   /**
    * Opens a head with the data key of this snapshot of the north, and with a site's older version.
    */
-  private PatchHead open(byte[] head, SnapshotId dataKey, TestRegion site, PatchKind kind)
+  private PatchTable open(byte[] head, SnapshotId dataKey, TestRegion site, PatchKind kind)
       throws FailureException {
     byte[] secret = new DeltaBaseProvider(TwoVersions.snapshots(site)).secret(OLD, kind);
-    try (OpenedSnapshot opened = TwoVersions.snapshots(cluster.north).open(dataKey);
-        PatchKey key =
-            new PatchKey.KeyMaterial(
+    try (UnlockedSnapshot opened = TwoVersions.snapshots(cluster.north).open(dataKey);
+        PatchCipher key =
+            new PatchCipher.KeyMaterial(
                     opened.dataKey(), new SealContext(versions.source.sealId(), SMALL), secret)
                 .of(0, head)) {
       return key.openHead(head);

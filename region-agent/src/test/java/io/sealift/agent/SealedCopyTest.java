@@ -4,7 +4,7 @@ import static io.sealift.agent.FakeCoordinator.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.attempt.ReportFailedException;
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.DataKeyId;
@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SealedCopyTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(70_000, 4096, 16_384);
-  private static final int HEAD = SegmentSealer.headLength(GEOMETRY, 0);
+  private static final int HEAD = SegmentEncryptor.headLength(GEOMETRY, 0);
 
   @TempDir Path directory;
   private final byte[] disk = disk();

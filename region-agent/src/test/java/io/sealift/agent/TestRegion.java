@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.MonitoredKms;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.server.HostApiHandler;
 import io.sealift.agent.site.HostAuthorizer;
@@ -27,9 +27,9 @@ import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.runtime.telemetry.Telemetry;
-import io.sealift.security.ticket.CoordinatorTime;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.File;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ final class TestRegion implements AutoCloseable {
   final RegionId region;
   final Path directory;
   final RecordingReporter reporter = new RecordingReporter();
-  final Telemetry telemetry = new Telemetry();
+  final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
   final Kms kms;
   private final AuditTrail audit;
   final AgentServices services;
@@ -60,10 +60,10 @@ final class TestRegion implements AutoCloseable {
   final HttpClient client;
 
   TestRegion(String name, Path root) throws Exception {
-    this(name, root, KeyRingLocation.in(root.resolve(name).resolve("keys")));
+    this(name, root, KeyRingLocator.in(root.resolve(name).resolve("keys")));
   }
 
-  TestRegion(String name, Path root, KeyRingLocation place) throws Exception {
+  TestRegion(String name, Path root, KeyRingLocator place) throws Exception {
     this.region = new RegionId(name);
     this.directory = root.resolve(name);
     Kms local = LoneKms.ring(place, region, Clock.systemUTC()).keyService();
@@ -93,7 +93,7 @@ final class TestRegion implements AutoCloseable {
     this.access =
         new HostAuthorizer(
             region,
-            new CoordinatorTime(Clock.systemUTC(), new MonotonicClock()),
+            new CoordinatorTimeEstimator(Clock.systemUTC(), new MonotonicClock()),
             new MonotonicClock());
     var parts =
         new AgentServices.Dependencies(
@@ -102,7 +102,7 @@ final class TestRegion implements AutoCloseable {
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .sslContext(LeafCertificateTrust.pinned(registration().certificateSha256()))
+            .sslContext(LeafCertificateChecker.pinned(registration().certificateSha256()))
             .build();
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
@@ -313,7 +313,7 @@ class UserTransferTest {
   /** Alters a byte of the block. */
   private static void flip(Path segment, int block) throws IOException {
     byte[] bytes = Files.readAllBytes(segment);
-    bytes[SegmentSealer.headLength(GEOMETRY, 0) + block * 4096 + 100] ^= 1;
+    bytes[SegmentEncryptor.headLength(GEOMETRY, 0) + block * 4096 + 100] ^= 1;
     Files.write(segment, bytes);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.kms.ManualTime;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.testing.VaultServer;
@@ -64,7 +64,7 @@ class VaultOutageIT {
     KeyRingSettings keys = vault.keys(name, root.resolve(name + "-keys"));
     vault.newToken(name);
     return new TestRegion(
-        name, root, new KeyRingLocation(keys, Optional::empty, new SimpleMeterRegistry(), clock));
+        name, root, new KeyRingLocator(keys, Optional::empty, new SimpleMeterRegistry(), clock));
   }
 
   private void revoke(String region) throws Exception {

@@ -3,7 +3,7 @@ package io.sealift.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -14,7 +14,7 @@ import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.message.SnapshotPlan;
-import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationProblem;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -74,7 +74,7 @@ class VerifyTest {
         new TaskMessage.VerifySnapshots(cluster.head(region), List.of(check), Optional.empty()));
   }
 
-  private List<SnapshotProblem> problems() throws Exception {
+  private List<SnapshotVerificationProblem> problems() throws Exception {
     return verified(cluster, north, ID).problems();
   }
 
@@ -85,11 +85,11 @@ class VerifyTest {
 
   @Test
   void aFlippedBitIsDamageOfItsBlock() throws Exception {
-    SealedCopyTest.flip(segment(2), SegmentSealer.headLength(GEOMETRY, 2) + 5000);
+    SealedCopyTest.flip(segment(2), SegmentEncryptor.headLength(GEOMETRY, 2) + 5000);
 
     assertThat(problems())
         .containsExactly(
-            new SnapshotProblem(
+            new SnapshotVerificationProblem(
                 ID,
                 true,
                 new UntrustedText(
@@ -121,7 +121,7 @@ class VerifyTest {
       SealedCopyTest.flip(manifest, position);
       assertThat(problems())
           .containsExactly(
-              new SnapshotProblem(
+              new SnapshotVerificationProblem(
                   ID, true, new UntrustedText("the manifest of snapshot s-1 was altered")));
       SealedCopyTest.flip(manifest, position);
     }
@@ -132,7 +132,7 @@ class VerifyTest {
   void aMissingManifestIsDamage() throws Exception {
     Files.delete(manifest);
 
-    assertThat(problems()).singleElement().matches(SnapshotProblem::damage);
+    assertThat(problems()).singleElement().matches(SnapshotVerificationProblem::damage);
   }
 
   @Test
@@ -140,11 +140,11 @@ class VerifyTest {
     Path segment = segment(1);
     Files.delete(segment);
     Files.createSymbolicLink(segment, segment);
-    assertThat(problems()).singleElement().matches(SnapshotProblem::damage);
+    assertThat(problems()).singleElement().matches(SnapshotVerificationProblem::damage);
 
     Files.delete(manifest);
     Files.createDirectory(manifest);
-    assertThat(problems()).singleElement().matches(SnapshotProblem::damage);
+    assertThat(problems()).singleElement().matches(SnapshotVerificationProblem::damage);
   }
 
   @Test

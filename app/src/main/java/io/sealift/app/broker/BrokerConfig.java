@@ -6,7 +6,7 @@ import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.telemetry.LogFormat;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,8 +69,8 @@ public record BrokerConfig(
    * @throws IOException if the broker does not start, for example on a full disk
    */
   public EmbeddedKafka start() throws IOException, CommandFailure {
-    Path keyStore = readable(certificate.resolve(RoleCertificate.BOTH));
-    Path authorities = readable(certificate.resolve(RoleCertificate.AUTHORITIES));
+    Path keyStore = readable(certificate.resolve(RoleCertificateFiles.BOTH));
+    Path authorities = readable(certificate.resolve(RoleCertificateFiles.AUTHORITIES));
     ReloadingCertificate unused = ReloadingCertificate.open(keyStore, Instant.now());
     return EmbeddedKafka.startSecured(
         data, host, port, localPort, new BrokerTlsSettings(keyStore, authorities));

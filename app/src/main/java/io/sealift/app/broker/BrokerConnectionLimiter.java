@@ -1,7 +1,7 @@
 package io.sealift.app.broker;
 
 import io.sealift.net.kafka.Principals;
-import io.sealift.net.server.HandshakeBudget;
+import io.sealift.net.server.HandshakeRateLimiter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -55,10 +55,16 @@ final class BrokerConnectionLimiter {
    */
   private static final int SITE_BYTES = 4 << 20;
 
-  /** The byte budget per period for a site without ACLs: just enough to get as far as Kafka's authorization error. */
+  /**
+   * The byte budget per period for a site without ACLs: just enough to get as far as Kafka's
+   * authorization error.
+   */
   private static final int REFUSED_SITE_BYTES = 256 << 10;
 
-  /** The overhead in bytes that is charged to a site's budget for each request, on top of the request's size. */
+  /**
+   * The overhead in bytes that is charged to a site's budget for each request, on top of the
+   * request's size.
+   */
   private static final int REQUEST_BYTES = 256;
 
   private final KnownClientAddresses known;
@@ -67,7 +73,7 @@ final class BrokerConnectionLimiter {
   private final List<Connection> handshakes = new ArrayList<>();
   private final Map<String, SiteUsage> sites = new ConcurrentHashMap<>();
 
-  private HandshakeBudget starts = newBudget();
+  private HandshakeRateLimiter starts = newBudget();
 
   private static final class SiteUsage {
     final List<Connection> connections = new ArrayList<>();
@@ -93,7 +99,8 @@ final class BrokerConnectionLimiter {
   }
 
   /**
-   * A client connection. It extends Kafka's memory pool in order to learn the size of each request before Kafka reads the body.
+   * A client connection. It extends Kafka's memory pool in order to learn the size of each request
+   * before Kafka reads the body.
    */
   private final class Connection extends SimpleMemoryPool {
     final SelectionKey key;
@@ -125,7 +132,8 @@ final class BrokerConnectionLimiter {
   }
 
   /**
-   * Registers a new connection, and returns its memory pool. If too many handshakes are pending, drops the oldest handshake of the busiest client address.
+   * Registers a new connection, and returns its memory pool. If too many handshakes are pending,
+   * drops the oldest handshake of the busiest client address.
    */
   synchronized MemoryPool opened(SelectionKey key) {
     Connection fresh = new Connection(key);
@@ -143,8 +151,8 @@ final class BrokerConnectionLimiter {
     return fresh;
   }
 
-  private static HandshakeBudget newBudget() {
-    return new HandshakeBudget(USER_STARTS, STRANGER_STARTS, ALL_STRANGER_STARTS);
+  private static HandshakeRateLimiter newBudget() {
+    return new HandshakeRateLimiter(USER_STARTS, STRANGER_STARTS, ALL_STRANGER_STARTS);
   }
 
   private static boolean isFull(List<Connection> connections, Connection added, int most) {
@@ -195,7 +203,10 @@ final class BrokerConnectionLimiter {
     }
   }
 
-  /** Starts the next rate-limiting period. Disconnects removed sites, and clients whose handshake takes too long. */
+  /**
+   * Starts the next rate-limiting period. Disconnects removed sites, and clients whose handshake
+   * takes too long.
+   */
   synchronized void nextPeriod() {
     handshakes.stream().filter(each -> each.isOld).forEach(each -> shutDown(each.key));
     handshakes.forEach(each -> each.isOld = true);

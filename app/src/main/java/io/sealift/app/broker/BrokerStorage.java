@@ -108,7 +108,10 @@ final class BrokerStorage {
     }
   }
 
-  /** Checks that this Sealift version supports the storage's data format. Call this before starting Kafka, which would modify the files. */
+  /**
+   * Checks that this Sealift version supports the storage's data format. Call this before starting
+   * Kafka, which would modify the files.
+   */
   static void requireCurrentFormat(Path directory) throws IOException {
     for (String name :
         Objects.requireNonNullElse(directory.resolve(DATA).toFile().list(), new String[0])) {
@@ -126,7 +129,10 @@ final class BrokerStorage {
     }
   }
 
-  /** Formats the broker's storage atomically: prepares it in the temporary directory {@code fresh}, and renames that into place. */
+  /**
+   * Formats the broker's storage atomically: prepares it in the temporary directory {@code fresh},
+   * and renames that into place.
+   */
   private void format(Path fresh) throws IOException {
     Directories.delete(fresh);
     format(Files.createDirectory(fresh).toString());
@@ -167,7 +173,10 @@ final class BrokerStorage {
     return roomToStart.shortage();
   }
 
-  /** Returns an error message if free disk space is so low that Kafka's ongoing startup must be aborted. */
+  /**
+   * Returns an error message if free disk space is so low that Kafka's ongoing startup must be
+   * aborted.
+   */
   Optional<String> shortageInRecovery() {
     return roomToRecover.shortage();
   }

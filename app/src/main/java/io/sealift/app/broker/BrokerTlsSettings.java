@@ -15,7 +15,10 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
  * @param authorities the trusted certificates, in one PEM file
  */
 public record BrokerTlsSettings(Path keyStore, Path authorities) {
-  /** Returns the TLS and authorization settings that override the broker's plaintext settings in {@code clear}. */
+  /**
+   * Returns the TLS and authorization settings that override the broker's plaintext settings in
+   * {@code clear}.
+   */
   Map<String, String> settings(Map<String, String> clear) {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String listeners : new String[] {"listeners", "advertised.listeners"}) {

@@ -26,8 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A real Kafka broker in this process, both KRaft broker and controller. Its data is kept in one directory, and survives restarts and {@code kill -9}. The broker stops when the disk is full, and restarts when space is available. Two processes cannot use one directory, because
- * Kafka's lock file prevents it.
+ * A real Kafka broker in this process, both KRaft broker and controller. Its data is kept in one
+ * directory, and survives restarts and {@code kill -9}. The broker stops when the disk is full, and
+ * restarts when space is available. Two processes cannot use one directory, because Kafka's lock
+ * file prevents it.
  */
 public final class EmbeddedKafka implements AutoCloseable {
   /** The maximum number of regions, given the broker's limits on Kafka share groups. */
@@ -62,7 +64,8 @@ public final class EmbeddedKafka implements AutoCloseable {
   /**
    * Starts a broker for clients on this machine. Creates its storage if the directory is new.
    *
-   * @param port the port to listen on; 0 reuses the previous run's port if possible, or else picks a free one
+   * @param port the port to listen on; 0 reuses the previous run's port if possible, or else picks
+   *     a free one
    */
   public EmbeddedKafka(Path directory, int port) {
     this(directory, KafkaServerProperties.LOOPBACK, port, Optional.empty(), Optional.empty());
@@ -80,9 +83,10 @@ public final class EmbeddedKafka implements AutoCloseable {
       this.connections =
           new BrokerConnectionLimiter(
               new KnownClientAddresses(directory.resolve("known-addresses")));
-      this.port = port == 0 ? FreePort.remembered(directory.resolve(PORT_FILE)) : port;
+      this.port = port == 0 ? FreePortFinder.remembered(directory.resolve(PORT_FILE)) : port;
       this.settings =
-          KafkaServerProperties.of(storage.data(), host, this.port, FreePort.anyBut(this.port));
+          KafkaServerProperties.of(
+              storage.data(), host, this.port, FreePortFinder.anyBut(this.port));
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot start kafka in %s: %s".formatted(directory, e.getMessage()), e);
@@ -128,9 +132,7 @@ public final class EmbeddedKafka implements AutoCloseable {
     BrokerStorage.setAside(directory);
   }
 
-  /**
-   * Preloads the native libraries that the broker needs for sockets and compression codecs.
-   */
+  /** Preloads the native libraries that the broker needs for sockets and compression codecs. */
   public static void loadNativeCode() {
     TcpSocketTuning.loadNativeCode();
     for (String kind : List.of("lz4", "snappy", "zstd")) {
@@ -170,7 +172,8 @@ public final class EmbeddedKafka implements AutoCloseable {
   }
 
   /**
-   * Terminates the process if the disk fills up while the broker starts. Otherwise Kafka would mistake its records for damaged ones, and delete them.
+   * Terminates the process if the disk fills up while the broker starts. Otherwise Kafka would
+   * mistake its records for damaged ones, and delete them.
    */
   private void guardStart() {
     while (starting) {
@@ -202,7 +205,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         .addKeyValue("reason", shortage.orElse("its disk failed"))
         .log("kafka has stopped until its disk has free space");
     // Set the interrupt flag, so that Kafka's shutdown does not wait up to five minutes for the
-// controller, which may have failed too.
+    // controller, which may have failed too.
     Thread.currentThread().interrupt();
     stop();
     if (Thread.interrupted()) {

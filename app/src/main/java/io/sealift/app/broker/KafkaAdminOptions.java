@@ -5,7 +5,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.runtime.privilege.RootPathChecks;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The connection options of commands that administer Kafka: the broker address and the admin credentials. */
+/**
+ * The connection options of commands that administer Kafka: the broker address and the admin
+ * credentials.
+ */
 public final class KafkaAdminOptions {
   @Option(
       names = "--bootstrap-servers",
@@ -83,7 +86,7 @@ public final class KafkaAdminOptions {
       RootPathChecks.requireSafeContent(config);
     }
     if (config != null && Files.isDirectory(config)) {
-      properties.putAll(RoleCertificate.clientProperties(config));
+      properties.putAll(RoleCertificateFiles.clientProperties(config));
     } else if (config != null) {
       Properties read = new Properties();
       try (Reader reader = Files.newBufferedReader(config)) {

@@ -6,7 +6,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /**
- * Stops Kafka from silently terminating the JVM after a disk failure. Instead, only the failing thread ends, and the embedded brokers of this process are notified.
+ * Stops Kafka from silently terminating the JVM after a disk failure. Instead, only the failing
+ * thread ends, and the embedded brokers of this process are notified.
  */
 final class KafkaExitInterceptor {
   private static final Set<Runnable> BROKERS = new CopyOnWriteArraySet<>();
@@ -19,7 +20,10 @@ final class KafkaExitInterceptor {
 
   private KafkaExitInterceptor() {}
 
-  /** Registers a listener that runs whenever Kafka tries to exit the process. The listener must return quickly. */
+  /**
+   * Registers a listener that runs whenever Kafka tries to exit the process. The listener must
+   * return quickly.
+   */
   static void addListener(Runnable broker) {
     BROKERS.add(broker);
   }

@@ -18,7 +18,10 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ShareFetchRequest;
 
-/** Detects requests from sites that are small on the wire but would make Kafka allocate a lot of memory. */
+/**
+ * Detects requests from sites that are small on the wire but would make Kafka allocate a lot of
+ * memory.
+ */
 final class KafkaRequestFilter {
   /**
    * The maximum size in bytes of any request other than a produce request. It also limits the total
@@ -31,11 +34,15 @@ final class KafkaRequestFilter {
    */
   private static final int LARGE = (1 << 20) + (64 << 10);
 
-  /** The maximum total number of records and headers in one batch. An agent's batch has a few hundred. */
+  /**
+   * The maximum total number of records and headers in one batch. An agent's batch has a few
+   * hundred.
+   */
   private static final int MAX_PARTS = 4_000;
 
   /**
-   * The maximum wait time that a fetch request may ask for. A waiting fetch holds memory even after its connection is closed.
+   * The maximum wait time that a fetch request may ask for. A waiting fetch holds memory even after
+   * its connection is closed.
    */
   private static final int MAX_WAIT_MILLIS = 120_000;
 
@@ -112,7 +119,7 @@ final class KafkaRequestFilter {
   }
 
   // Limits the partitions in a site's fetch requests, because Kafka's fetch session keeps every
-// requested partition in memory, even a nonexistent one.
+  // requested partition in memory, even a nonexistent one.
   private boolean reads(Collection<?> named, int waitMillis) {
     if (!partitions.containsAll(named) && ("" + partitions + named).length() <= SMALL) {
       partitions.addAll(named);

@@ -1,7 +1,7 @@
 package io.sealift.app.broker;
 
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.ClasspathResources;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -27,7 +27,9 @@ final class KafkaServerProperties {
       throws IOException {
     String bound = host.equals(LOOPBACK) ? LOOPBACK : "0.0.0.0";
     Properties fixed = new Properties();
-    fixed.load(new StringReader(Resources.text(KafkaServerProperties.class, "broker.properties")));
+    fixed.load(
+        new StringReader(
+            ClasspathResources.text(KafkaServerProperties.class, "broker.properties")));
     Map<String, String> settings = new LinkedHashMap<>();
     fixed.forEach((name, value) -> settings.put(name.toString(), value.toString()));
     settings.put("node.id", Integer.toString(NODE_ID));

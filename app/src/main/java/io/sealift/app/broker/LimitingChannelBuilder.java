@@ -17,7 +17,9 @@ import org.apache.kafka.common.network.Selector;
 import scala.Option;
 
 /**
- * Puts a {@link BrokerConnectionLimiter} between a running broker and its connections. It uses reflection on Kafka's private fields, because the plug-in APIs cannot close an idle connection. If a Kafka upgrade removes one of those fields, the broker fails to start.
+ * Puts a {@link BrokerConnectionLimiter} between a running broker and its connections. It uses
+ * reflection on Kafka's private fields, because the plug-in APIs cannot close an idle connection.
+ * If a Kafka upgrade removes one of those fields, the broker fails to start.
  */
 record LimitingChannelBuilder(ChannelBuilder original, BrokerConnectionLimiter guard)
     implements ChannelBuilder {

@@ -6,7 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * A wall clock for Kafka that never runs backwards, and accepts a forward jump of the system time only after an hour. <p>With the system clock, setting the time back would stop the broker from connecting to its controller until the time has caught up. Setting it forward would expire old records too early, and give new records timestamps in the future.
+ * A wall clock for Kafka that never runs backwards, and accepts a forward jump of the system time
+ * only after an hour.
+ *
+ * <p>With the system clock, setting the time back would stop the broker from connecting to its
+ * controller until the time has caught up. Setting it forward would expire old records too early,
+ * and give new records timestamps in the future.
  */
 final class MonotonicKafkaTime implements Time {
   private static final long CONFIRMATION_MILLIS = TimeUnit.HOURS.toMillis(1);

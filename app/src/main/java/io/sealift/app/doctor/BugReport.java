@@ -13,7 +13,7 @@ import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  */
 final class BugReport {
   /**
-   * Matches the names of string settings that are safe to show. Other string settings may contain secrets, such as a password
-   * command.
+   * Matches the names of string settings that are safe to show. Other string settings may contain
+   * secrets, such as a password command.
    */
   private static final Pattern SHOWN_TEXTS = Pattern.compile(".*[.-](host|servers|id|region|url)");
 
@@ -99,16 +99,16 @@ final class BugReport {
         List.of(
             "written at " + Instant.now(),
             "Java " + Runtime.version(),
-            SystemTools.output("uname", "-srm"),
-            SystemTools.output(
+            SystemCommandRunner.output("uname", "-srm"),
+            SystemCommandRunner.output(
                 "grep",
                 "-hE",
                 "^(PRETTY_NAME|MemTotal|MemAvailable)",
                 "/etc/os-release",
                 "/proc/meminfo"),
-            SystemTools.output("getconf", "GNU_LIBC_VERSION"),
+            SystemCommandRunner.output("getconf", "GNU_LIBC_VERSION"),
             Runtime.getRuntime().availableProcessors() + " processors",
-            ActingUser.isRoot() ? "as root" : "not as root"));
+            EffectiveUser.isRoot() ? "as root" : "not as root"));
     all.put("Checks", checks);
     all.put(
         "Variables that are set",
@@ -120,21 +120,21 @@ final class BugReport {
         "Addresses and routes",
         List.of(
             String.join(" ", MachineAddresses.list()),
-            SystemTools.output("ip", "address"),
-            SystemTools.output("ip", "route")));
+            SystemCommandRunner.output("ip", "address"),
+            SystemCommandRunner.output("ip", "route")));
     all.putAll(sections);
     trial.ifPresent(
         own ->
             all.put(
                 "Log of the trial",
                 List.of(
-                    SystemTools.output(
+                    SystemCommandRunner.output(
                         "tail", "-n", "200", own.logs().resolve("sealift.log").toString()))));
-    if (SystemTools.hasSystemd()) {
+    if (SystemCommandRunner.hasSystemd()) {
       all.put(
           "Units",
           List.of(
-              SystemTools.output(
+              SystemCommandRunner.output(
                   "systemctl", "list-units", "--all", "--plain", "--no-legend", "sealift*")));
       Stream.concat(
               Stream.of(Role.values()).map(Role::service),
@@ -144,7 +144,7 @@ final class BugReport {
                   all.put(
                       "Log of " + unit,
                       List.of(
-                          SystemTools.output(
+                          SystemCommandRunner.output(
                               "journalctl", "-q", "-o", "short-iso", "-n", "200", "-u", unit))));
     }
     StringBuilder text = new StringBuilder();

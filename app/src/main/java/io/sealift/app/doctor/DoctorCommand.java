@@ -21,7 +21,7 @@ import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.ServiceUser;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
       "Checks services, settings, disks, clock, certificates, names, ports and packet size.",
       "Changes nothing. The exit code is 1 if a check fails."
     })
-@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
+@SuppressWarnings("try") // The try blocks never refer to their EffectiveUser.Scope.
 public final class DoctorCommand extends Subcommand {
   private static final Path SERVE = MachineLayout.PACKAGE.settings().resolve("serve.env");
 
@@ -92,7 +92,7 @@ public final class DoctorCommand extends Subcommand {
     } else {
       results.add(temporaryFiles());
       if (results.stream().noneMatch(result -> result.check().equals("clock"))) {
-        results.add(SystemTools.clock());
+        results.add(SystemCommandRunner.clock());
       }
     }
     List<CheckJson> checks =
@@ -125,7 +125,7 @@ public final class DoctorCommand extends Subcommand {
   private void startChecks() throws IOException, InterruptedException {
     RoleChecks roles = new RoleChecks(list, report, environment());
     MachineLayout layout = directory == null ? MachineLayout.PACKAGE : MachineLayout.in(directory);
-    try (ActingUser.Scope services = layout.actAsServices()) {
+    try (EffectiveUser.Scope services = layout.actAsServices()) {
       roles.startIn(layout);
     } catch (IOException e) {
       list.add(
@@ -179,10 +179,13 @@ public final class DoctorCommand extends Subcommand {
     }
   }
 
-  /** Starts checking this host's image server and {@code image follow} timers, including the login that each of them uses. */
+  /**
+   * Starts checking this host's image server and {@code image follow} timers, including the login
+   * that each of them uses.
+   */
   private void startOnHost() throws InterruptedException {
     try {
-      Optional<CheckResult> server = SystemTools.unit("sealift-serve");
+      Optional<CheckResult> server = SystemCommandRunner.unit("sealift-serve");
       if (server.isPresent()) {
         list.add(server.get());
         Map<String, String> variables =
@@ -200,8 +203,8 @@ public final class DoctorCommand extends Subcommand {
         String unit = SystemdFollowTimers.unit(saved.entry());
         Path cache = Path.of(saved.directory());
         list.add(
-            SystemTools.unit(unit + ".timer")
-                .orElseGet(() -> SystemTools.stopped(unit + ".timer")));
+            SystemCommandRunner.unit(unit + ".timer")
+                .orElseGet(() -> SystemCommandRunner.stopped(unit + ".timer")));
         LastFollowResult.read(cache)
             .flatMap(pass -> pass.report().error())
             .ifPresent(

@@ -6,7 +6,7 @@ import io.sealift.client.report.ShellQuoting;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
@@ -59,7 +59,7 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
             "GET",
             url,
             Map.of(),
-            HttpTarget.of(url, Optional.of(NetworkChecks.anyCertificate()), Proxies.NONE),
+            HttpTarget.of(url, Optional.of(NetworkChecks.anyCertificate()), ProxySettings.NONE),
             TIMEOUT)) {
       return call.send(new byte[0], MAX_ANSWER_BYTES);
     }
@@ -72,10 +72,12 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
    */
   CheckResult check(Optional<String> failure) {
     boolean isUnit =
-        SystemTools.hasSystemd()
+        SystemCommandRunner.hasSystemd()
             && file.equals(Optional.of(role.fileIn(MachineLayout.PACKAGE.settings())));
     Optional<CheckResult> unit =
-        isUnit ? SystemTools.unit(role.service()).filter(CheckResult::hasFailed) : Optional.empty();
+        isUnit
+            ? SystemCommandRunner.unit(role.service()).filter(CheckResult::hasFailed)
+            : Optional.empty();
     boolean isClosed = false;
     for (NetworkPathProbe port : ports) {
       // The probe has no client certificate, so a refusal proves that the broker responds.
@@ -97,7 +99,7 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
     }
     if (isClosed) {
       return isUnit
-          ? SystemTools.stopped(role.service())
+          ? SystemCommandRunner.stopped(role.service())
           : CheckResult.failed(
               "service",
               role.service()

@@ -21,7 +21,7 @@ import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.security.tls.CertificateProblem;
+import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,8 +103,8 @@ record LoginChecks(
       way = dialed.way();
     } catch (IOException e) {
       boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
-      boolean lacksName = CertificateProblem.hasWrongName(e);
-      if ((CertificateProblem.isUntrusted(e) || lacksName)
+      boolean lacksName = TlsErrorClassifier.hasWrongName(e);
+      if ((TlsErrorClassifier.isUntrusted(e) || lacksName)
           && (hasProxy || !settings.hasAuthorities())) {
         return List.of(
             CheckResult.failed(
@@ -170,7 +170,8 @@ record LoginChecks(
   }
 
   /**
-   * Reports an unreachable site as not checked. Most sites are behind NAT, which is a problem only if this machine must transfer images to or from them.
+   * Reports an unreachable site as not checked. Most sites are behind NAT, which is a problem only
+   * if this machine must transfer images to or from them.
    */
   private static List<CheckResult> optional(List<CheckResult> lines) {
     boolean isReached =

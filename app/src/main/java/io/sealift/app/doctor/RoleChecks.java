@@ -9,7 +9,7 @@ import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.coordinator.CoordinatorSettings;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
@@ -24,7 +24,7 @@ import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateFiles;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -110,7 +110,7 @@ final class RoleChecks {
         }
       } catch (AccessDeniedException e) {
         list.add(CheckRunner.unfinished("settings", source, e));
-        SystemTools.unit(role.service()).ifPresent(list::add);
+        SystemCommandRunner.unit(role.service()).ifPresent(list::add);
       } catch (ConfigException e) {
         invalid(role, source, e.problems());
       } catch (IOException | IllegalArgumentException e) {
@@ -146,7 +146,7 @@ final class RoleChecks {
         () -> {
           CheckResult result = MachineChecks.disk(directory, reserve);
           return !result.hasFailed() && isService
-              ? SystemTools.checkAsService(role.service(), directory, result)
+              ? SystemCommandRunner.checkAsService(role.service(), directory, result)
               : result;
         });
   }
@@ -176,7 +176,7 @@ final class RoleChecks {
 
   private void kafka(Optional<Path> file, BrokerConfig broker) {
     disk(Role.KAFKA, broker.data(), 0);
-    certificate(broker.certificate().resolve(RoleCertificate.BOTH));
+    certificate(broker.certificate().resolve(RoleCertificateFiles.BOTH));
     String host = broker.host().startsWith("127.") ? broker.host() : "localhost";
     isKafkaDown =
         !isTrial
@@ -214,7 +214,7 @@ final class RoleChecks {
     if (!isServerDown && settings.port() != 0) {
       settings
           .authority()
-          .flatMap(AuthoritySettings::joinUrl)
+          .flatMap(CertificateAuthoritySettings::joinUrl)
           .ifPresent(url -> list.start("name", url, () -> publicAddress(URI.create(url))));
       list.start(
           "ready",

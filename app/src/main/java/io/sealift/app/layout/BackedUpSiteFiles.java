@@ -2,7 +2,7 @@ package io.sealift.app.layout;
 
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.CertificateDirectory;
@@ -54,17 +54,18 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
                     Role.COORDINATOR.fileIn(directory).equals(config.get().toAbsolutePath()));
     return new BackedUpSiteFiles(
         site.map(directory -> Map.of(SETTINGS, MachineLayout.in(directory))).orElse(Map.of()),
-        coordinator.authority().map(AuthoritySettings::directory));
+        coordinator.authority().map(CertificateAuthoritySettings::directory));
   }
 
   /**
-   * Selects the files to back up for a trial cluster. Includes every site, because all sites share the head office's machine.
+   * Selects the files to back up for a trial cluster. Includes every site, because all sites share
+   * the head office's machine.
    */
   public static BackedUpSiteFiles of(CoordinatorSettings coordinator, TrialClusterLayout trial) {
     return new BackedUpSiteFiles(
         coordinator.regions().stream()
             .collect(Collectors.toMap(region -> OF_TRIAL + region, trial::site)),
-        coordinator.authority().map(AuthoritySettings::directory));
+        coordinator.authority().map(CertificateAuthoritySettings::directory));
   }
 
   /**

@@ -2,15 +2,15 @@ package io.sealift.app.layout;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellQuoting;
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.ServiceUser;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param settings contains the settings of the roles, and their certificates in {@code tls}
  * @param data contains the files that the roles write
  */
-@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
+@SuppressWarnings("try") // The try blocks never refer to their EffectiveUser.Scope.
 public record MachineLayout(Path settings, Path data) {
   /** The directories of the Debian package. */
   public static final MachineLayout PACKAGE =
@@ -44,8 +44,8 @@ public record MachineLayout(Path settings, Path data) {
   private static final String KEY_RING = "key-ring";
 
   /**
-   * Matches the path of the agent's certificate. That file's location within a site is fixed, so its path reveals the
-   * directory in which the site was set up.
+   * Matches the path of the agent's certificate. That file's location within a site is fixed, so
+   * its path reveals the directory in which the site was set up.
    */
   private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
 
@@ -63,13 +63,16 @@ public record MachineLayout(Path settings, Path data) {
     return settings.resolve("tls");
   }
 
-  /** Returns the path of the S3 credentials file. The file exists if the setup command found credentials in its environment variables. */
+  /**
+   * Returns the path of the S3 credentials file. The file exists if the setup command found
+   * credentials in its environment variables.
+   */
   public Path s3Credentials() {
     return settings.resolve(StoreSettingsChange.CREDENTIALS_FILE);
   }
 
-  public RoleCertificate agentCertificate() {
-    return new RoleCertificate(certificates().resolve(AGENT));
+  public RoleCertificateFiles agentCertificate() {
+    return new RoleCertificateFiles(certificates().resolve(AGENT));
   }
 
   private Optional<ServiceUser> serviceUser() throws IOException {
@@ -80,7 +83,7 @@ public record MachineLayout(Path settings, Path data) {
    * Makes this thread access files as the Unix user of the Debian package's services, until the
    * result is closed. Does nothing for a custom directory, or if the process is not root.
    */
-  public ActingUser.Scope actAsServices() throws IOException {
+  public EffectiveUser.Scope actAsServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
     return services.isPresent() ? services.get().user().enter() : () -> {};
   }
@@ -89,7 +92,7 @@ public record MachineLayout(Path settings, Path data) {
    * Makes the services' Unix user the owner of files that an operator has copied in as root. Then
    * makes this thread access files as that user, until the result is closed.
    */
-  public ActingUser.Scope handOverToServices() throws IOException {
+  public EffectiveUser.Scope handOverToServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
     if (services.isPresent()) {
       Directories.list(certificates()).forEach(services.get()::chownAll);
@@ -102,10 +105,11 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Creates the machine's common directories and those in {@code ofRoles}, if missing. Empty role directories are given to the Unix user that runs the services.
+   * Creates the machine's common directories and those in {@code ofRoles}, if missing. Empty role
+   * directories are given to the Unix user that runs the services.
    */
   public void createDirectories(Collection<Path> ofRoles) throws IOException {
-    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+    try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       Directories.createMissingPublic(settings);
       Directories.createMissingPublic(certificates());
       Optional<ServiceUser> services = serviceUser();
@@ -115,7 +119,7 @@ public record MachineLayout(Path settings, Path data) {
               .toList()) {
         boolean isExposed =
             services.isPresent() && RootPathChecks.whyUntrusted(directory).isPresent();
-        try (ActingUser.Scope creator = isExposed ? services.get().user().enter() : () -> {}) {
+        try (EffectiveUser.Scope creator = isExposed ? services.get().user().enter() : () -> {}) {
           Directories.createMissingPublic(Directories.of(directory));
           Directories.createMissingPrivate(directory);
         }
@@ -127,7 +131,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Creates the roles' certificate directories for a Debian package installation, where this requires root.
+   * Creates the roles' certificate directories for a Debian package installation, where this
+   * requires root.
    */
   public void createCertificateDirectories(Collection<String> roles) throws IOException {
     if (isPackage()) {
@@ -142,7 +147,7 @@ public record MachineLayout(Path settings, Path data) {
 
   /** Overwrites a file in the settings directory. The file is read-only for the services. */
   public void writeSettings(Path file, byte[] content) throws IOException {
-    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+    try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       writeIfChanged(file, content);
       Optional<ServiceUser> services = serviceUser();
       if (services.isPresent()) {
@@ -152,7 +157,8 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Writes the file unless it already has this content. This lets {@code sealift up} get as far as starting Kafka on a full disk, where the error message is more helpful.
+   * Writes the file unless it already has this content. This lets {@code sealift up} get as far as
+   * starting Kafka on a full disk, where the error message is more helpful.
    */
   public static void writeIfChanged(Path file, String text) throws IOException {
     writeIfChanged(file, text.getBytes(StandardCharsets.UTF_8));
@@ -165,12 +171,15 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Checks the coordinator's data format, before a command changes any file. Data directories outside this layout are checked later, by the service that uses them.
- * @throws IOException if this Sealift version cannot read the format; other errors are ignored
+   * Checks the coordinator's data format, before a command changes any file. Data directories
+   * outside this layout are checked later, by the service that uses them.
+   *
+   * @throws IOException if this Sealift version cannot read the format; other errors are ignored
    */
   public void requireCurrentFormat() throws IOException {
-    try (ActingUser.Scope services = actAsServices()) {
-      JournalHighWaterMark.open(new CoordinatorFiles(data.resolve("coordinator")).journalMark());
+    try (EffectiveUser.Scope services = actAsServices()) {
+      JournalHighWaterMark.open(
+          new CoordinatorDataDirectory(data.resolve("coordinator")).journalMark());
     } catch (IOException e) {
       DataFormat.rethrowRefusal(e);
     }
@@ -222,7 +231,7 @@ public record MachineLayout(Path settings, Path data) {
     String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
     if (otherHome(agent).isPresent()) {
       // The agent's file comes last. A move is detected by the old paths in that file, so an
-// interrupted rewrite is repeated on the next run.
+      // interrupted rewrite is repeated on the next run.
       for (Path file : files.values()) {
         writeSettings(file, rewritePaths(agent, Files.readString(file)));
       }
@@ -231,7 +240,9 @@ public record MachineLayout(Path settings, Path data) {
 
   /**
    * Replaces the site's old directory with its current directory in all paths in {@code text}.
- * @param agentSettings the content of the agent's settings file, from which the old directory is derived
+   *
+   * @param agentSettings the content of the agent's settings file, from which the old directory is
+   *     derived
    */
   public String rewritePaths(String agentSettings, String text) throws IOException {
     return otherHome(agentSettings)

@@ -28,7 +28,10 @@ public enum Role {
 
   private final String command;
 
-  /** The name of a setting whose presence marks the role as configured. The Debian package's template leaves it unset. */
+  /**
+   * The name of a setting whose presence marks the role as configured. The Debian package's
+   * template leaves it unset.
+   */
   private final String setting;
 
   Role(String command, String setting) {

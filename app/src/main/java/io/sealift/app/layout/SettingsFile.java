@@ -1,6 +1,6 @@
 package io.sealift.app.layout;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.model.AgentId;
@@ -8,7 +8,7 @@ import io.sealift.model.RegionId;
 import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.ClasspathResources;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class SettingsFile {
             MachineLayout.PACKAGE.data().toString(),
             layout.data());
     return Pattern.compile(String.join("|", places.keySet()))
-        .matcher(Resources.text(SettingsFile.class, String.valueOf(path().getFileName())))
+        .matcher(ClasspathResources.text(SettingsFile.class, String.valueOf(path().getFileName())))
         .replaceAll(
             place -> Matcher.quoteReplacement(escaped(String.valueOf(places.get(place.group())))));
   }
@@ -167,7 +167,7 @@ public final class SettingsFile {
   public void requireFreePorts() throws IOException, CommandFailure {
     List<String> problems = new ArrayList<>();
     for (String name : ports()) {
-      if (isNew && !FreePort.isFree(Integer.parseInt(get(name)))) {
+      if (isNew && !FreePortFinder.isFree(Integer.parseInt(get(name)))) {
         problems.add(
             "port %s is in use: stop its program, or add --set %s=PORT".formatted(get(name), name));
       }
@@ -180,7 +180,8 @@ public final class SettingsFile {
   /**
    * Checks the settings against the systemd sandbox of the package's services.
    *
-   * @throws CommandFailure with {@code USAGE} for a directory that is inaccessible in the sandbox, or a port below 1024
+   * @throws CommandFailure with {@code USAGE} for a directory that is inaccessible in the sandbox,
+   *     or a port below 1024
    */
   public void requireAllowed() throws IOException, CommandFailure {
     if (!layout.isPackage()) {
@@ -223,7 +224,8 @@ public final class SettingsFile {
   }
 
   /**
-   * Parses the saved file in the same way as the service does at startup, applying the overrides in {@code replaced}.
+   * Parses the saved file in the same way as the service does at startup, applying the overrides in
+   * {@code replaced}.
    *
    * @throws CommandFailure with {@code USAGE} if a setting is missing or invalid
    */

@@ -3,7 +3,7 @@ package io.sealift.app.layout;
 import io.sealift.agent.KeyRingConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.StoreException;
@@ -124,7 +124,7 @@ public final class StoreAndKeySettings {
         location.check(AgentId.of(region, 1));
         StoreIdentityFile.requireEmptyOrOf(location, region);
         Optional<String> reason =
-            KeyRingLocation.whyNotShared(
+            KeyRingLocator.whyNotShared(
                 location.sharedFiles().isPresent(), keys.vault().isPresent());
         if (agents > 1 && reason.isPresent()) {
           throw new IOException(
@@ -136,7 +136,10 @@ public final class StoreAndKeySettings {
     }
   }
 
-  /** Checks that this Sealift version supports the store's data format. Ignores other store errors, which the agent will report. */
+  /**
+   * Checks that this Sealift version supports the store's data format. Ignores other store errors,
+   * which the agent will report.
+   */
   public static void requireCurrentFormat(Path store) throws IOException {
     try (StoreLocation location = RegionAgentSettings.storeLocation(store, Optional.empty())) {
       StoreIdentityFile.requireCurrentFormat(location);

@@ -2,7 +2,7 @@ package io.sealift.app.layout;
 
 import io.sealift.agent.store.s3.BucketConfig;
 import io.sealift.runtime.config.ConfigException;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * New {@code s3.*} and {@code keys.*} settings of a region, before they are saved. If a command configures a bucket, its AWS environment variables are saved too, because services and later commands run without them.
+ * New {@code s3.*} and {@code keys.*} settings of a region, before they are saved. If a command
+ * configures a bucket, its AWS environment variables are saved too, because services and later
+ * commands run without them.
+ *
  * @param settings the saved settings with the changes applied
  * @param credentials the content of a new credentials file
  * @param variables the names of the environment variables to be saved
@@ -35,7 +38,8 @@ public record StoreSettingsChange(
   }
 
   /**
-   * Merges the settings in this order of precedence: {@code given}, the environment, {@code saved}. Ignores temporary AWS credentials.
+   * Merges the settings in this order of precedence: {@code given}, the environment, {@code saved}.
+   * Ignores temporary AWS credentials.
    *
    * @param saved the saved settings, with the given ones already applied
    * @throws ConfigException if the merged settings are invalid, or {@code s3.*} lacks a bucket
@@ -89,7 +93,10 @@ public record StoreSettingsChange(
     return new StoreSettingsChange(all, credentials, taken.stream().sorted().toList());
   }
 
-  /** Whether a bucket is configured without credentials, so that the AWS SDK must use its default credentials lookup. */
+  /**
+   * Whether a bucket is configured without credentials, so that the AWS SDK must use its default
+   * credentials lookup.
+   */
   public boolean lacksCredentials() {
     return settings.containsKey(StoreAndKeySettings.URL)
         && !settings.containsKey(StoreAndKeySettings.CREDENTIALS);
@@ -109,7 +116,7 @@ public record StoreSettingsChange(
     }
     // Use /tmp while acting as the service user, who cannot write root's temporary directory.
     Path file =
-        ActingUser.isSwitched()
+        EffectiveUser.isSwitched()
             ? Files.createTempFile(Path.of("/tmp"), "sealift-", "")
             : Files.createTempFile("sealift-", "");
     try {

@@ -6,7 +6,7 @@ import io.sealift.client.report.ShellQuoting;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.ServiceUser;
 import io.sealift.runtime.privilege.Subprocesses;
 import io.sealift.runtime.schedule.Backoff;
@@ -19,7 +19,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Starts roles as systemd services. On a machine without systemd, prints the commands to start them by hand. */
+/**
+ * Starts roles as systemd services. On a machine without systemd, prints the commands to start them
+ * by hand.
+ */
 public record SystemdServices(MachineLayout layout) {
   private static final Path RUNNING = Path.of("/run/systemd/system");
   private static final Path UNITS = Path.of("/usr/lib/systemd/system");
@@ -145,8 +148,8 @@ public record SystemdServices(MachineLayout layout) {
    */
   @SuppressWarnings("try") // The scope only has to be open.
   public void allowDirectories() throws IOException {
-    try (ActingUser.Scope root = ActingUser.enterRoot()) {
-      if (canStart() && ActingUser.isRoot()) {
+    try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
+      if (canStart() && EffectiveUser.isRoot()) {
         for (Role role : Role.configuredIn(layout.settings()).keySet()) {
           allowDirectories(new SettingsFile(role, layout));
         }
@@ -159,7 +162,8 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   /**
-   * Writes a systemd drop-in that lets the role's service write to its configured directories. By default, the service can write only below the Debian package's directory.
+   * Writes a systemd drop-in that lets the role's service write to its configured directories. By
+   * default, the service can write only below the Debian package's directory.
    */
   void allowDirectories(SettingsFile settings, Path overrides) throws IOException {
     List<String> needed = quoted("", settings.directories());
@@ -215,7 +219,7 @@ public record SystemdServices(MachineLayout layout) {
                 Stream.concat(Stream.of("systemctl", "--quiet"), Stream.of(arguments)).toList())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    return ActingUser.asRoot(program::start).waitFor() == 0;
+    return EffectiveUser.asRoot(program::start).waitFor() == 0;
   }
 
   /** Prints how to start the roles, and returns the commands. */

@@ -61,7 +61,10 @@ public record TrialClusterLayout(Path root) {
     return Directories.list(sites()).stream().filter(site -> !site.endsWith("lost+found")).toList();
   }
 
-  /** Whether any site has settings or a store. A store can exist without settings if it was mounted before the first start. */
+  /**
+   * Whether any site has settings or a store. A store can exist without settings if it was mounted
+   * before the first start.
+   */
   public boolean hasSites() throws IOException {
     return directories().stream()
         .flatMap(site -> Stream.of(site.resolve("store"), Role.AGENT.fileIn(site)))

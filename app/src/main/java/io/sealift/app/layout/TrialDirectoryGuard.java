@@ -7,7 +7,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.security.signature.Hashes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,7 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether a command may use the directory of a trial cluster, and locks it. The directory's settings control which keys, programs and servers Sealift uses, so files planted by an attacker must never be trusted.
+ * Decides whether a command may use the directory of a trial cluster, and locks it. The directory's
+ * settings control which keys, programs and servers Sealift uses, so files planted by an attacker
+ * must never be trusted.
  */
 public record TrialDirectoryGuard(TrialClusterLayout trial) {
   private static final String LOCK = "lock";
@@ -45,7 +47,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
           "cannot use %s: it belongs to another user; run this as that user, or name a new directory"
               .formatted(directory));
     }
-    if (!ActingUser.isRoot()) {
+    if (!EffectiveUser.isRoot()) {
       for (RegionId region : trial.regions()) {
         requireWritable(trial.site(region).data().resolve("kafka"));
       }
@@ -53,7 +55,8 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Whether the directory belongs to another user. File systems such as NFS can remap owners, so the owner of a newly created file also counts as the current user.
+   * Whether the directory belongs to another user. File systems such as NFS can remap owners, so
+   * the owner of a newly created file also counts as the current user.
    */
   private static boolean isForeign(Path directory) throws IOException {
     Path parent = Directories.of(directory);
@@ -62,8 +65,8 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Fails if the file is not writable. A killed backup or restore can leave files that are owned by root. Kafka's own
-   * error would not name the file.
+   * Fails if the file is not writable. A killed backup or restore can leave files that are owned by
+   * root. Kafka's own error would not name the file.
    */
   private static void requireWritable(Path file) throws IOException {
     // Refuse only files that root owns, because Kafka makes some of its own files read-only.
@@ -132,7 +135,10 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Returns the path of the receipt: a file in the user's configuration directory that marks this trial directory as trusted. The file name is a hash of the directory's path and of its random marker file. If the directory is a symbolic link, the link's own path is hashed, so an attacker's link to a trusted cluster is not trusted.
+   * Returns the path of the receipt: a file in the user's configuration directory that marks this
+   * trial directory as trusted. The file name is a hash of the directory's path and of its random
+   * marker file. If the directory is a symbolic link, the link's own path is hashed, so an
+   * attacker's link to a trusted cluster is not trusted.
    */
   private Optional<Path> receipt(Map<String, String> environment) throws IOException {
     Path mark = trial.root().resolve(MARK);
@@ -147,7 +153,9 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Whether the file tree contains nothing but region stores, which may be mounted before the first start. Stores are safe to trust, because they hold no addresses or usable keys. Returns false for symbolic links, which could redirect an agent's writes and deletions.
+   * Whether the file tree contains nothing but region stores, which may be mounted before the first
+   * start. Stores are safe to trust, because they hold no addresses or usable keys. Returns false
+   * for symbolic links, which could redirect an agent's writes and deletions.
    */
   private boolean hasOnlyStores(Path file) throws IOException {
     String name = trial.root().relativize(file).toString();

@@ -2,14 +2,14 @@ package io.sealift.app.restore;
 
 import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
-import io.sealift.app.restore.part.OpenedBackup;
 import io.sealift.app.restore.part.RestoreContext;
+import io.sealift.app.restore.part.VerifiedHeadOfficeBackup;
 import io.sealift.model.ReadableTime;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.CertificateDirectory;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ import java.util.TreeMap;
 record CertificateRestorer(Path directory) {
   private static final String PREFIX = BackedUpSiteFiles.TLS;
   private static final String AUTHORITIES =
-      PREFIX + CertificateDirectory.AUTHORITY + "/" + RoleCertificate.AUTHORITIES;
+      PREFIX + CertificateDirectory.AUTHORITY + "/" + RoleCertificateFiles.AUTHORITIES;
 
   /**
    * The lifetime of reissued certificates: enough to start the processes, which then renew them.
@@ -40,7 +40,8 @@ record CertificateRestorer(Path directory) {
   private static final Duration UNTIL_RENEWAL = Duration.ofDays(1);
 
   /**
-   * Returns the names of the certificate directories in a backup, such as {@code ca} and {@code agent}.
+   * Returns the names of the certificate directories in a backup, such as {@code ca} and {@code
+   * agent}.
    */
   static List<String> rolesIn(BackupContents saved) {
     return saved.files().keySet().stream()
@@ -61,8 +62,10 @@ record CertificateRestorer(Path directory) {
 
   /**
    * Writes the missing files, and renews expired certificates. Returns the number of restored
-   * files. Never restores a certificate authority that has been replaced according to a newer backup, because its key may have been stolen.
- * @throws IOException if, for example, files are missing and the newest backup is unreadable
+   * files. Never restores a certificate authority that has been replaced according to a newer
+   * backup, because its key may have been stolen.
+   *
+   * @throws IOException if, for example, files are missing and the newest backup is unreadable
    */
   int restore(String part, RestoreContext run) throws IOException {
     BackupContents saved = withNewestAuthorities(part, run);
@@ -109,7 +112,7 @@ record CertificateRestorer(Path directory) {
   private BackupContents withNewestAuthorities(String part, RestoreContext run) throws IOException {
     BackupContents saved = run.chosen().part(part);
     for (Path file : run.newerFiles()) {
-      Optional<OpenedBackup> newer;
+      Optional<VerifiedHeadOfficeBackup> newer;
       try {
         newer = run.openNewer(file);
       } catch (IOException e) {
@@ -145,11 +148,14 @@ record CertificateRestorer(Path directory) {
     return saved;
   }
 
-  /** Collects the CA certificates from every role's trust file in the backup. This also works for sites that have no certificate authority directory. */
+  /**
+   * Collects the CA certificates from every role's trust file in the backup. This also works for
+   * sites that have no certificate authority directory.
+   */
   private static Set<X509Certificate> trustedIn(BackupContents saved) throws IOException {
     Set<X509Certificate> trusted = new HashSet<>();
     for (String name : saved.files().keySet()) {
-      if (name.endsWith("/" + RoleCertificate.AUTHORITIES) && !saved.text(name).isBlank()) {
+      if (name.endsWith("/" + RoleCertificateFiles.AUTHORITIES) && !saved.text(name).isBlank()) {
         trusted.addAll(Pem.certificates(name + " in the backup", saved.text(name)));
       }
     }

@@ -1,12 +1,12 @@
 package io.sealift.app.restore;
 
 import io.sealift.app.restore.part.BackupPartRestorer;
-import io.sealift.app.restore.part.OpenedBackup;
 import io.sealift.app.restore.part.RestoreContext;
+import io.sealift.app.restore.part.VerifiedHeadOfficeBackup;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.coordinator.access.RemovedRegions;
+import io.sealift.coordinator.access.RegionRemovalMarkers;
 import io.sealift.coordinator.account.AccessKeyFile;
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.JournalRestore;
@@ -17,7 +17,7 @@ import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Region;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.ReadableTime;
 import io.sealift.operations.backup.BackupContents;
@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Restores the journal, and the coordinator's secrets that belong to it. */
-record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConnector kafka)
+record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKafkaConnector kafka)
     implements BackupPartRestorer {
   private static final String NAME = HeadOfficeBackupSource.PART;
   private static final String SECRETS = HeadOfficeBackupSource.SECRETS;
@@ -48,10 +48,10 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
 
   @Override
   public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
-    OpenedBackup backup = run.chosen();
+    VerifiedHeadOfficeBackup backup = run.chosen();
     BackupContents contents = backup.part(NAME);
     // Read the input files first, so that a damaged one fails before Kafka's data is touched.
-    Generation seen = seen();
+    EngineGeneration seen = seen();
     JournalRestore records = new JournalRestore(backup.file().toString(), backup::journal);
     try (RestoreKafkaConnector.Connection connection = kafka.open(run.replaceJournal())) {
       JournalTopicClient journal = new JournalTopicClient(connection.settings());
@@ -60,7 +60,8 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
           !run.replaceJournal() && extent.isPresent() && extent.get().first() == 0
               ? Optional.of(journal.summary())
               : Optional.empty();
-      boolean isEmpty = present.isPresent() && present.get().generation().equals(Generation.NONE);
+      boolean isEmpty =
+          present.isPresent() && present.get().generation().equals(EngineGeneration.NONE);
       if (present.isPresent()
           && !isEmpty
           && isWhole(extent.orElseThrow(), present.get(), contents, records.summary())) {
@@ -75,7 +76,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
             "a coordinator is running: stop all coordinators, and run this command again");
       }
       // Recreate the topic, unless it is new and empty. An empty topic with the same id as in the
-// backup is not new: its log file was truncated, and accepts no records.
+      // backup is not new: its log file was truncated, and accepts no records.
       if (!isEmpty || savedExtent(contents).topicId().equals(extent.orElseThrow().topicId())) {
         recreate(journal, records.summary());
       }
@@ -86,7 +87,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
       JournalHighWaterMark.open(files.journalMark())
           .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
       // Save the administrator's new access key before writing the journal. Otherwise a crash could
-// lose the key, because a rerun skips a journal that is already restored.
+      // lose the key, because a rerun skips a journal that is already restored.
       Account.StoredAccessKey key = newAdministratorKey();
       try {
         records.writeTo(journal, seen(), key, run.now());
@@ -108,11 +109,13 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Recreates the Kafka topics, and gives the regions in the settings access to them. Regions from {@code region add} get access only after the restore is confirmed. Removed regions get no access.
+   * Recreates the Kafka topics, and gives the regions in the settings access to them. Regions from
+   * {@code region add} get access only after the restore is confirmed. Removed regions get no
+   * access.
    */
   private void recreate(JournalTopicClient journal, JournalSummary saved)
       throws IOException, InterruptedException {
-    List<Region> removed = new RemovedRegions(files.removedRegions()).read();
+    List<Region> removed = new RegionRemovalMarkers(files.removedRegions()).read();
     journal.recreate(
         saved.regions().stream().map(Region::region).toList(),
         saved.regions().stream()
@@ -126,7 +129,8 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Whether the journal in Kafka is up to date: it is not older than the backup, and has reached the last generation that this coordinator has seen.
+   * Whether the journal in Kafka is up to date: it is not older than the backup, and has reached
+   * the last generation that this coordinator has seen.
    */
   private boolean isWhole(
       JournalTopicClient.OffsetRange extent,
@@ -169,11 +173,12 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Finds a backup whose {@code secrets.key} can decrypt the journal's secrets, and returns its journal part. Tries the newest backup first, then the backup that the user chose.
+   * Finds a backup whose {@code secrets.key} can decrypt the journal's secrets, and returns its
+   * journal part. Tries the newest backup first, then the backup that the user chose.
    */
   private BackupContents fitting(JournalSummary journal, RestoreContext run)
       throws IOException, CommandFailure {
-    for (OpenedBackup backup : List.of(run.newest(NAME), run.chosen())) {
+    for (VerifiedHeadOfficeBackup backup : List.of(run.newest(NAME), run.chosen())) {
       if (journal.opensWith(
           sealer(HeadOfficeBackupSource.keysIn(backup.part(NAME).text(SECRETS))))) {
         return backup.part(NAME);
@@ -215,7 +220,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
     return SecretSealer.of(files.secrets(), lines);
   }
 
-  private Generation seen() throws IOException {
+  private EngineGeneration seen() throws IOException {
     return JournalHighWaterMark.open(files.journalMark()).newest();
   }
 
@@ -267,7 +272,11 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Restores the public recovery key and the backups of the key rings. <p>This machine's existing recovery key is kept in two cases. Either it is a successor of the backup's key, which may have been stolen. Or the two keys are unrelated, and {@code replacesJournal} is false.
+   * Restores the public recovery key and the backups of the key rings.
+   *
+   * <p>This machine's existing recovery key is kept in two cases. Either it is a successor of the
+   * backup's key, which may have been stolen. Or the two keys are unrelated, and {@code
+   * replacesJournal} is false.
    */
   private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
     PublicRecoveryKeyFile saved = run.chosen().recovery();

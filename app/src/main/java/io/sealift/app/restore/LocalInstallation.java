@@ -12,13 +12,13 @@ import io.sealift.blocks.transfer.NativeLibraries;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellQuoting;
 import io.sealift.coordinator.CoordinatorSettings;
-import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.privilege.ActingUser;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.runtime.privilege.EffectiveUser;
+import io.sealift.security.authority.RoleCertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +32,10 @@ import java.util.stream.Collectors;
 /**
  * The roles that run on this machine.
  *
- * @param sites the sites on this machine: one for a normal installation, several for a trial cluster. They are restored first, because their settings say where the other parts belong
- * @param files the configuration files that the user has named. If both lists are empty, the settings come from environment variables, as in a container
+ * @param sites the sites on this machine: one for a normal installation, several for a trial
+ *     cluster. They are restored first, because their settings say where the other parts belong
+ * @param files the configuration files that the user has named. If both lists are empty, the
+ *     settings come from environment variables, as in a container
  */
 record LocalInstallation(
     List<SettingsRestorer> sites,
@@ -54,9 +56,10 @@ record LocalInstallation(
   }
 
   /**
-   * Makes this thread, and the broker that it may start, act as the Unix user that runs the Debian package's services.
+   * Makes this thread, and the broker that it may start, act as the Unix user that runs the Debian
+   * package's services.
    */
-  ActingUser.Scope actAsServices() throws IOException {
+  EffectiveUser.Scope actAsServices() throws IOException {
     if (!isPackage()) {
       return () -> {};
     }
@@ -77,9 +80,9 @@ record LocalInstallation(
       coordinator
           .get()
           .authority()
-          .map(AuthoritySettings::directory)
+          .map(CertificateAuthoritySettings::directory)
           .filter(directory -> !saved.contains(directory))
-          .ifPresent(directory -> parts.add(new AuthorityRestorer(directory)));
+          .ifPresent(directory -> parts.add(new CertificateAuthorityRestorer(directory)));
     }
     for (Optional<Path> file : sources(Role.AGENT)) {
       BackupPartRestorer ring = keyRing(file);
@@ -93,7 +96,7 @@ record LocalInstallation(
   private BackupPartRestorer journal(CoordinatorSettings coordinator)
       throws IOException, CommandFailure {
     return new JournalRestorer(
-        new CoordinatorFiles(coordinator.dataDirectory()),
+        new CoordinatorDataDirectory(coordinator.dataDirectory()),
         (short) coordinator.replicationFactor(),
         new RestoreKafkaConnector(
             coordinator.kafka(), read(Role.KAFKA).map(BrokerConfig::of), trial, options));
@@ -148,7 +151,7 @@ record LocalInstallation(
    * Returns the shell commands that the user should run after a restore.
    *
    * @param program the name or path by which the user runs {@code sealift}
- * @param confirm whether the journal was restored, so that the user must confirm the restore
+   * @param confirm whether the journal was restored, so that the user must confirm the restore
    */
   List<String> nextSteps(String program, boolean confirm) throws IOException, CommandFailure {
     String directory =
@@ -173,7 +176,9 @@ record LocalInstallation(
     if (confirm && coordinator.isPresent()) {
       String key =
           ShellQuoting.quoted(
-              new CoordinatorFiles(coordinator.get().dataDirectory()).administrator().toString());
+              new CoordinatorDataDirectory(coordinator.get().dataDirectory())
+                  .administrator()
+                  .toString());
       if (trial.isEmpty()) {
         steps.add("%s login %s <%s".formatted(program, loginArguments(coordinator.get()), key));
       }
@@ -188,12 +193,12 @@ record LocalInstallation(
     Optional<String> authorities =
         coordinator
             .certificate()
-            .map(own -> own.certificate().resolveSibling(RoleCertificate.AUTHORITIES))
-            .map(file -> Files.exists(file) ? file.toString() : RoleCertificate.AUTHORITIES);
+            .map(own -> own.certificate().resolveSibling(RoleCertificateFiles.AUTHORITIES))
+            .map(file -> Files.exists(file) ? file.toString() : RoleCertificateFiles.AUTHORITIES);
     String url =
         coordinator
             .authority()
-            .flatMap(AuthoritySettings::joinUrl)
+            .flatMap(CertificateAuthoritySettings::joinUrl)
             .map(ShellQuoting::quoted)
             .orElse(
                 "%s://HOST:%d"

@@ -7,9 +7,9 @@ import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.restore.part.BackupPartRestorer;
-import io.sealift.app.restore.part.OpenedBackup;
 import io.sealift.app.restore.part.RestoreContext;
 import io.sealift.app.restore.part.RestoreReport;
+import io.sealift.app.restore.part.VerifiedHeadOfficeBackup;
 import io.sealift.app.setup.HostOptionParser;
 import io.sealift.app.setup.ServerSetup;
 import io.sealift.cli.argument.PathConverter;
@@ -26,7 +26,7 @@ import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ public final class RestoreCommand extends Subcommand {
     host = host == null ? null : HostOptionParser.ofServer(host, printout::line);
     RestoreReport report = new RestoreReport(printout, err());
     RecoveryKey key = recoveryKey.require(input());
-    OpenedBackup backup = OpenedBackup.of(file(), key);
+    VerifiedHeadOfficeBackup backup = VerifiedHeadOfficeBackup.of(file(), key);
     report.unchanged(
         "backup",
         "the head office made it at %s (%s)"
@@ -92,7 +92,7 @@ public final class RestoreCommand extends Subcommand {
     LocalInstallation found =
         options.installation(environment(), backup.has(BackedUpSiteFiles.SETTINGS));
     try (GracefulStop stop = GracefulStop.ofThisThread();
-        ActingUser.Scope services = found.actAsServices()) {
+        EffectiveUser.Scope services = found.actAsServices()) {
       LocalInstallation installation = withSettings(found, run);
       if (host != null) {
         move(installation, host);
@@ -153,7 +153,8 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /**
-   * Describes a trial cluster's installation, including sites that now exist only in the backup. Omits regions that were removed before the backup was made.
+   * Describes a trial cluster's installation, including sites that now exist only in the backup.
+   * Omits regions that were removed before the backup was made.
    */
   private LocalInstallation withSavedSites(
       TrialClusterLayout trial, KafkaAdminOptions kafka, RestoreContext run)

@@ -2,7 +2,7 @@ package io.sealift.app.restore;
 
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.app.broker.EmbeddedKafka;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.app.broker.KafkaAdminOptions;
 import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
@@ -37,7 +37,10 @@ record RestoreKafkaConnector(
     }
   }
 
-  /** Connects to Kafka. If {@code replace} is set and the local broker is stopped, first renames its data directory, so that the broker starts empty. */
+  /**
+   * Connects to Kafka. If {@code replace} is set and the local broker is stopped, first renames its
+   * data directory, so that the broker starts empty.
+   */
   Connection open(boolean replace) throws IOException, CommandFailure {
 
     KafkaSettings settings = options.applyTo(coordinator, broker.map(BrokerConfig::certificate));
@@ -45,10 +48,10 @@ record RestoreKafkaConnector(
       Optional<Closeable> lock = new TrialDirectoryGuard(trial.get()).tryLock();
       if (lock.isPresent()) {
         // Use any free port, because another program may have taken the stopped cluster's port.
-        BrokerConfig own = broker.get().onPort(FreePort.any());
+        BrokerConfig own = broker.get().onPort(FreePortFinder.any());
         return run(own, replace, settings.at(own.host() + ":" + own.port()), lock.get());
       }
-    } else if (broker.isPresent() && FreePort.isFree(broker.get().port())) {
+    } else if (broker.isPresent() && FreePortFinder.isFree(broker.get().port())) {
       return reachable(run(broker.get(), replace, settings, () -> {}));
     }
     return new Connection(settings, () -> {});

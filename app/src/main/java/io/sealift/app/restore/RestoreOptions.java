@@ -44,7 +44,9 @@ final class RestoreOptions implements CommandHintFormatter.SiteOption {
   @Mixin private KafkaAdminOptions kafka = new KafkaAdminOptions();
 
   /**
-   * Locates the installation to restore. Tries the options, the environment, the working directory, and the Debian package's settings, in this order. Ignores the saved login, which may point to another cluster after any {@code sealift up}.
+   * Locates the installation to restore. Tries the options, the environment, the working directory,
+   * and the Debian package's settings, in this order. Ignores the saved login, which may point to
+   * another cluster after any {@code sealift up}.
    *
    * @param hasSiteBackup whether a restore can bring back the settings of an installed site
    */

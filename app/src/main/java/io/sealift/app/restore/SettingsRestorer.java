@@ -10,7 +10,7 @@ import io.sealift.app.restore.part.RestoreContext;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.signature.Hashes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +19,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Restores the settings and certificates of a machine's roles, including the certificate authority if the machine had one. */
+/**
+ * Restores the settings and certificates of a machine's roles, including the certificate authority
+ * if the machine had one.
+ */
 record SettingsRestorer(MachineLayout layout, String name) implements BackupPartRestorer {
   static SettingsRestorer of(TrialClusterLayout trial, RegionId region) {
     return new SettingsRestorer(trial.site(region), BackedUpSiteFiles.OF_TRIAL + region);
@@ -53,7 +56,9 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
   }
 
   /**
-   * Fails if this machine is set up as a site other than the head office, because the backup contains the certificate authority's private key. The check passes if the restore would add no file, for example on a reinstalled head office.
+   * Fails if this machine is set up as a site other than the head office, because the backup
+   * contains the certificate authority's private key. The check passes if the restore would add no
+   * file, for example on a reinstalled head office.
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {
@@ -91,7 +96,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
     return contents.files().keySet().stream()
         .filter(
             file ->
-                !file.endsWith(RoleCertificate.AUTHORITIES)
+                !file.endsWith(RoleCertificateFiles.AUTHORITIES)
                     && !layout.s3Credentials().endsWith(file))
         .map(file -> Hashes.sha256Hex(contents.bytes(file)))
         .toList();

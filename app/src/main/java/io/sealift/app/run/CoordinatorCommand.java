@@ -7,7 +7,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ public final class CoordinatorCommand extends ForegroundServiceCommand {
       Coordinator coordinator =
           Coordinator.start(
               settings,
-              new Telemetry(),
+              new RoleMetricsRegistry(),
               reason -> SystemdNotifier.status("waiting: " + reason),
               BackedUpSiteFiles.of(settings, config()));
       SystemdNotifier.ready("running");

@@ -4,7 +4,7 @@ import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
@@ -75,8 +75,8 @@ public record KeyRingRestorer(
     }
   }
 
-  private KeyRingLocation place(StoreLocation location) {
-    return KeyRingLocation.of(keys, location::sharedFiles);
+  private KeyRingLocator place(StoreLocation location) {
+    return KeyRingLocator.of(keys, location::sharedFiles);
   }
 
   @Override
@@ -106,7 +106,8 @@ public record KeyRingRestorer(
 
   /**
    * Whether the region's key ring exists and has the given id.
- * @throws IOException if the key ring cannot be decrypted, or its bucket is unreachable
+   *
+   * @throws IOException if the key ring cannot be decrypted, or its bucket is unreachable
    */
   public boolean hasRing(String ringId) throws IOException {
     return ring().filter(ring -> ring.ringId().value().equals(ringId)).isPresent();
@@ -132,7 +133,9 @@ public record KeyRingRestorer(
   }
 
   /**
-   * Returns the id of the cluster that owns the store. Returns an empty set if the store has no cluster id, is damaged, or does not respond. A broken store therefore cannot block the restore of the keys.
+   * Returns the id of the cluster that owns the store. Returns an empty set if the store has no
+   * cluster id, is damaged, or does not respond. A broken store therefore cannot block the restore
+   * of the keys.
    */
   public Set<String> cluster() throws IOException, InterruptedException {
     FutureTask<Optional<ClusterId>> read =
@@ -151,7 +154,8 @@ public record KeyRingRestorer(
   }
 
   /**
-   * Merges the keys from the chosen backup into the key ring. Also merges those from the newest backup, because newer images in the store may need them.
+   * Merges the keys from the chosen backup into the key ring. Also merges those from the newest
+   * backup, because newer images in the store may need them.
    */
   @Override
   public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
@@ -199,14 +203,15 @@ public record KeyRingRestorer(
   /**
    * Merges backed-up rings into the region's key ring, and returns whether it has changed.
    *
-   * @param rings the backups, newest first, so that an older backup cannot bring back destroyed keys. The last element identifies the key ring to restore
+   * @param rings the backups, newest first, so that an older backup cannot bring back destroyed
+   *     keys. The last element identifies the key ring to restore
    */
   private boolean merge(
       List<BackupContents> rings, boolean retiresVersions, Consumer<String> changes)
       throws IOException, CommandFailure {
     boolean hasChanged = false;
     try (StoreLocation location = location()) {
-      KeyRingLocation place = place(location);
+      KeyRingLocator place = place(location);
       for (KeyRingBackupCopy copy : copies(rings, place)) {
         Directories.createMissingPrivate(keys.directory());
         KeyRingBackupCopy.RestoreResult restored = copy.restoreTo(place, Instant.now());
@@ -223,7 +228,7 @@ public record KeyRingRestorer(
     return hasChanged;
   }
 
-  private List<KeyRingBackupCopy> copies(List<BackupContents> rings, KeyRingLocation place)
+  private List<KeyRingBackupCopy> copies(List<BackupContents> rings, KeyRingLocator place)
       throws IOException {
     List<KeyRingBackupCopy> copies = new ArrayList<>();
     for (BackupContents ring : rings) {

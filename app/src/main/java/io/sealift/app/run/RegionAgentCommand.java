@@ -9,7 +9,7 @@ import io.sealift.app.layout.Role;
 import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -33,7 +33,7 @@ public final class RegionAgentCommand extends ForegroundServiceCommand {
     try {
       RegionAgent agent =
           RegionAgent.startAllowingOffline(
-              settings, new Telemetry(), SystemdNotifier::status, SystemdNotifier::ready);
+              settings, new RoleMetricsRegistry(), SystemdNotifier::status, SystemdNotifier::ready);
       String management = agent.managementEndpoint().toString();
       return new RunningRole(
           agent,

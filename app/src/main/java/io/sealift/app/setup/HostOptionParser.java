@@ -52,7 +52,8 @@ public final class HostOptionParser {
   }
 
   /**
-   * Validates a host name or IP address for the role {@code name}, and normalizes it to the form used in certificates.
+   * Validates a host name or IP address for the role {@code name}, and normalizes it to the form
+   * used in certificates.
    *
    * @throws CommandFailure with {@code USAGE} if the text is neither a host name nor an address
    */

@@ -8,7 +8,7 @@ import io.sealift.net.kafka.Principals;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.security.authority.CertificateDirectory;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -134,14 +134,17 @@ public final class InitCertificatesCommand extends Subcommand {
     return names;
   }
 
-  /** Returns the host names for a role's new certificate: those from {@code --host}, or else those of its existing certificate. */
+  /**
+   * Returns the host names for a role's new certificate: those from {@code --host}, or else those
+   * of its existing certificate.
+   */
   private static Set<String> hostsOf(
       CertificateDirectory certificates, String name, Map<String, Set<String>> given)
       throws IOException {
     if (given.containsKey(name)) {
       return given.get(name);
     }
-    RoleCertificate role = certificates.role(name);
+    RoleCertificateFiles role = certificates.role(name);
     return role.isPresent() ? role.hosts() : Principals.hosts(name, name);
   }
 
@@ -151,7 +154,7 @@ public final class InitCertificatesCommand extends Subcommand {
    * publishes the brokers on localhost.
    */
   private static boolean gainsLoopback(
-      RoleCertificate role, String name, Map<String, Set<String>> given) throws IOException {
+      RoleCertificateFiles role, String name, Map<String, Set<String>> given) throws IOException {
     Set<String> added = new TreeSet<>(given.getOrDefault(name, Set.of()));
     boolean keepsAll = added.containsAll(role.hosts());
     added.removeAll(role.hosts());
@@ -167,7 +170,7 @@ public final class InitCertificatesCommand extends Subcommand {
       throws IOException, CommandFailure {
     List<String> problems = new ArrayList<>();
     for (String name : names) {
-      RoleCertificate role = certificates.role(name);
+      RoleCertificateFiles role = certificates.role(name);
       if (!role.isPresent() || rotate.contains(name)) {
         continue;
       }
@@ -197,7 +200,7 @@ public final class InitCertificatesCommand extends Subcommand {
     }
   }
 
-  private boolean isTrusted(CertificateDirectory certificates, RoleCertificate role)
+  private boolean isTrusted(CertificateDirectory certificates, RoleCertificateFiles role)
       throws IOException {
     if (!certificates.hasAuthority()) {
       return false;

@@ -2,7 +2,7 @@ package io.sealift.app.setup;
 
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiConnectionDiagnosis;
-import io.sealift.client.CertificatePinnedCluster;
+import io.sealift.client.PinnedCoordinatorEndpoint;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.RecoveryKey;
@@ -14,10 +14,10 @@ import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinStatusJson;
 import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.security.authority.JoinToken;
-import io.sealift.security.tls.CertificateProblem;
 import io.sealift.security.tls.ClusterSocketFactory;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
+import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -31,7 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Calls the coordinator's API for a machine that joins the cluster. The join token pins a certificate authority, and is sent only to a server that this authority has certified.
+ * Calls the coordinator's API for a machine that joins the cluster. The join token pins a
+ * certificate authority, and is sent only to a server that this authority has certified.
  *
  * @param authorities the certificate authorities that the cluster trusts
  * @param key this machine's key; only its public half is sent
@@ -46,13 +47,16 @@ record JoinClient(
     Optional<SiteApi.JoiningLogin> login) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Connects to the coordinator, and checks that its CA certificate is the one pinned in the join token. */
+  /**
+   * Connects to the coordinator, and checks that its CA certificate is the one pinned in the join
+   * token.
+   */
   static JoinClient connect(
       URI url, JoinToken token, TlsCertificate key, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      CertificatePinnedCluster cluster =
-          CertificatePinnedCluster.at(url, token::pins, environment)
+      PinnedCoordinatorEndpoint cluster =
+          PinnedCoordinatorEndpoint.at(url, token::pins, environment)
               .orElseThrow(() -> anotherAuthority(url));
       return new JoinClient(
           cluster.server().withTimeout(TIMEOUT),
@@ -68,7 +72,8 @@ record JoinClient(
 
   /**
    * Fetches Kafka's address and the public recovery key from the coordinator.
- * @param trusted the CA certificates for verifying the coordinator
+   *
+   * @param trusted the CA certificates for verifying the coordinator
    */
   static SiteApi.AuthorityJson clusterAt(
       URI url, List<X509Certificate> trusted, Map<String, String> environment)
@@ -78,7 +83,7 @@ record JoinClient(
           .withProxyOf(environment)
           .call(SiteApi.GET_AUTHORITY);
     } catch (IOException e) {
-      if (CertificateProblem.isUntrusted(e.getCause())) {
+      if (TlsErrorClassifier.isUntrusted(e.getCause())) {
         throw CommandFailure.refused(
             "%s has no certificate of this site's cluster for that name; copy the line that the server has printed, and use no proxy that ends TLS"
                 .formatted(url),
@@ -131,8 +136,11 @@ record JoinClient(
     return server.call(SiteApi.GET_AUTHORITY).recoveryKeys();
   }
 
-  /** Redeems the join token, and decrypts the key ring in the response.
- * @param lineKey the one-time key from the {@code sealift join} command line */
+  /**
+   * Redeems the join token, and decrypts the key ring in the response.
+   *
+   * @param lineKey the one-time key from the {@code sealift join} command line
+   */
   BackupContents keyRing(RecoveryKey lineKey)
       throws IOException, InterruptedException, CommandFailure {
     SiteApi.JoinedJson joined = server.call(SiteApi.JOIN, request());

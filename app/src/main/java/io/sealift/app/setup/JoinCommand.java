@@ -6,7 +6,7 @@ import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.layout.SystemdServices;
 import io.sealift.app.run.KeyRingRestorer;
 import io.sealift.cli.command.Subcommand;
-import io.sealift.cli.command.region.LinkTable;
+import io.sealift.cli.command.region.RegionLinkTable;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.UpgradeNeededException;
@@ -16,17 +16,17 @@ import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.NewerFormatDetector;
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinStatusJson;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.authority.JoinToken;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
           + " stays here.",
       "It also saves a login for you, which can pull the region's images."
     })
-@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
+@SuppressWarnings("try") // The try blocks never refer to their EffectiveUser.Scope.
 public final class JoinCommand extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 1024;
   private static final int ID_CHARACTERS = 6;
@@ -123,7 +123,7 @@ public final class JoinCommand extends Subcommand {
     Optional<JoinToken> token =
         tokenText == null ? Optional.empty() : Optional.of(token(tokenText));
     MachineLayout layout = options.layout();
-    try (ActingUser.Scope services = layout.handOverToServices()) {
+    try (EffectiveUser.Scope services = layout.handOverToServices()) {
       if (token.isPresent()) {
         join(layout, server, token.get());
       } else {
@@ -148,7 +148,7 @@ public final class JoinCommand extends Subcommand {
     RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
     String region = agent.get(SettingsFile.REGION);
     SystemdServices services = new SystemdServices(layout);
-    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+    try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       if (SavedContexts.directory(environment()).filter(Files::exists).isPresent()) {
         SiteLoginStore.of(environment(), layout, region, printout::line).move(server);
       }
@@ -180,7 +180,7 @@ public final class JoinCommand extends Subcommand {
     try {
       own = KafkaReachability.ownAddress(agent.get(SettingsFile.KAFKA));
     } catch (IOException e) {
-      if (new Proxies(environment()).proxyFor(server).isEmpty()) {
+      if (new ProxySettings(environment()).proxyFor(server).isEmpty()) {
         throw e;
       }
       throw new IOException(
@@ -220,7 +220,7 @@ public final class JoinCommand extends Subcommand {
           "--certificate-only: restores no key ring; use a line that was made without"
               + " --recovery-key");
     }
-    JoinKeyPair key = JoinKeyPair.of(new RoleCertificate(directory), token);
+    JoinKeyPair key = JoinKeyPair.of(new RoleCertificateFiles(directory), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment());
     JoinStatusJson status = client.status();
     key.certify(client);
@@ -247,7 +247,7 @@ public final class JoinCommand extends Subcommand {
         store.check(1, new JoinPreconditions(agent, status, force, lineKey.isPresent())::lostParts);
     Optional<SiteLoginStore> login = Optional.empty();
     if (status.imagesOf().isPresent()) {
-      try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
         login =
             Optional.of(
                 SiteLoginStore.of(environment(), layout, status.region().value(), printout::line));
@@ -276,7 +276,7 @@ public final class JoinCommand extends Subcommand {
     }
     pin.save(printout);
     agent.save();
-    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+    try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       finish(new SystemdServices(layout), agent, address, client, lost, saved);
     }
   }
@@ -296,7 +296,7 @@ public final class JoinCommand extends Subcommand {
     return Optional.of(
         new Saved(
             login,
-            ActingUser.asRoot(() -> login.save(server, client.authorities(), key)),
+            EffectiveUser.asRoot(() -> login.save(server, client.authorities(), key)),
             account));
   }
 
@@ -308,7 +308,7 @@ public final class JoinCommand extends Subcommand {
           "this machine is an agent of region %s, but the token is for %s; run this command at the new site"
               .formatted(agent.get(SettingsFile.REGION), region));
     }
-    RoleCertificate old = layout.agentCertificate();
+    RoleCertificateFiles old = layout.agentCertificate();
     if (!force && old.isPresent() && !old.isSignedBy(authorities)) {
       throw CommandFailure.refused(
           "%s has a certificate of another cluster; if it is the same cluster with a new authority, add --force"
@@ -381,7 +381,7 @@ public final class JoinCommand extends Subcommand {
       retries.pause();
       links = client.status().links();
     }
-    LinkTable.print(links, printout);
+    RegionLinkTable.print(links, printout);
     if (links.stream()
         .anyMatch(link -> link.problem().isPresent() && link.source().value().equals(region))) {
       printout.line(

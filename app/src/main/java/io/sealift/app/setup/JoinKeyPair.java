@@ -4,7 +4,7 @@ import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.JoinToken;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -14,16 +14,16 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The key pair that this machine generates to redeem a join token. It is saved before the token is used, so that an
- * interrupted join can be repeated.
+ * The key pair that this machine generates to redeem a join token. It is saved before the token is
+ * used, so that an interrupted join can be repeated.
  *
  * @param key the private key, with a self-signed certificate that contains the token's SHA-256 hash
  */
-record JoinKeyPair(RoleCertificate role, TlsCertificate key) {
+record JoinKeyPair(RoleCertificateFiles role, TlsCertificate key) {
   private static final String FILE = "join.pem";
 
   /** Reads the key of an earlier run with this token, or creates one in memory. */
-  static JoinKeyPair of(RoleCertificate role, JoinToken token) throws IOException {
+  static JoinKeyPair of(RoleCertificateFiles role, JoinToken token) throws IOException {
     Path file = role.directory().resolve(FILE);
     boolean isSaved =
         Files.exists(file)

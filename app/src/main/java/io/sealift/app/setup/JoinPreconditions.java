@@ -77,7 +77,10 @@ record JoinPreconditions(
     }
   }
 
-  /** Called when this machine lacks the region's store. Fails with S3-specific advice if this machine or the region uses a bucket. */
+  /**
+   * Called when this machine lacks the region's store. Fails with S3-specific advice if this
+   * machine or the region uses a bucket.
+   */
   private void requireNoBucket(Path directory) throws IOException, CommandFailure {
     String url = agent.get(StoreAndKeySettings.URL);
     if (!mayBeLost()

@@ -12,7 +12,8 @@ import java.util.Optional;
 /**
  * Pins the cluster's recovery key at a joining site.
  *
- * @param offered the public recovery keys that the coordinator sent; if empty, the agent later pins the first key that it receives
+ * @param offered the public recovery keys that the coordinator sent; if empty, the agent later pins
+ *     the first key that it receives
  * @param force whether to accept a key that is not signed by the currently pinned key
  */
 record RecoveryKeyPinning(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered, boolean force) {
@@ -23,7 +24,8 @@ record RecoveryKeyPinning(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered,
   }
 
   /**
-   * Checks that the server offers the pinned recovery key, or a signed successor of it. Accepting any other key would let that key's owner decrypt this site's key ring. Changes nothing.
+   * Checks that the server offers the pinned recovery key, or a signed successor of it. Accepting
+   * any other key would let that key's owner decrypt this site's key ring. Changes nothing.
    */
   RecoveryKeyPinning checked() throws IOException, CommandFailure {
     if (!force && offered.isPresent() && !pin.admits(offered.get())) {

@@ -17,7 +17,7 @@ import io.sealift.model.RegionId;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.RegionApi;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
       "It creates the cluster's authority, starts the services, logs you in, and prints the"
           + " recovery key. It can be repeated."
     })
-@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
+@SuppressWarnings("try") // The try blocks never refer to their EffectiveUser.Scope.
 public final class ServerInitCommand extends Subcommand {
 
   @Option(
@@ -84,7 +84,7 @@ public final class ServerInitCommand extends Subcommand {
   protected void run() throws IOException, InterruptedException, CommandFailure {
     host = HostOptionParser.ofServer(host, printout::line);
     MachineLayout layout = options.layout();
-    try (ActingUser.Scope services = layout.handOverToServices()) {
+    try (EffectiveUser.Scope services = layout.handOverToServices()) {
       setUp(layout);
     }
   }
@@ -94,7 +94,7 @@ public final class ServerInitCommand extends Subcommand {
     RegionId own = region(layout);
     region = own.value();
     layout.requireCurrentFormat();
-    SavedContexts contexts = ActingUser.asRoot(() -> SavedContexts.of(environment()));
+    SavedContexts contexts = EffectiveUser.asRoot(() -> SavedContexts.of(environment()));
     ServerSetup server = ServerSetup.of(layout, host, own);
     URI oldUrl = ClientSettings.endpoint("--host", server.asSaved().url());
     server.apply(options.given());
@@ -125,7 +125,7 @@ public final class ServerInitCommand extends Subcommand {
     // On a repeated run, keep the saved login's access key: it may be the only copy of a key that
     // has replaced the initial one.
     ClientSettings login = isRepeated ? contexts.withSavedKey(first, oldUrl) : first;
-    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+    try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       contexts.save(contexts.nameFor(login), login);
       finish(new SystemdServices(layout), server, first, login);
     }
@@ -171,7 +171,7 @@ public final class ServerInitCommand extends Subcommand {
     }
     // Create the recovery key last: it is shown only once, so a later failure would lose it.
     Optional<String> recoveryKey;
-    try (ActingUser.Scope owner = server.layout().actAsServices()) {
+    try (EffectiveUser.Scope owner = server.layout().actAsServices()) {
       recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);
     }
     printout.result(new SetUp(region, server.url(), services.canStart(), start, recoveryKey));

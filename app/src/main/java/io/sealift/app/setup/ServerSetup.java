@@ -1,7 +1,7 @@
 package io.sealift.app.setup;
 
 import io.sealift.app.broker.BrokerConfig;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
@@ -9,9 +9,9 @@ import io.sealift.app.layout.SystemdServices;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellQuoting;
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.model.AgentId;
 import io.sealift.model.IdFormat;
 import io.sealift.model.RegionId;
@@ -25,7 +25,7 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.security.authority.CertificateDirectory;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Creates or updates the settings and certificates of a cluster's first site, for {@code server init} and {@code up}. Roles that are already configured keep their settings. Confined to one thread.
+ * Creates or updates the settings and certificates of a cluster's first site, for {@code server
+ * init} and {@code up}. Roles that are already configured keep their settings. Confined to one
+ * thread.
  */
 public record ServerSetup(
     MachineLayout layout,
@@ -51,7 +53,10 @@ public record ServerSetup(
   public static final String API_PORT = "coordinator.port";
   public static final String REGIONS = "regions";
 
-  /** Reads the site's settings, and generates initial settings for roles that are not set up yet. Saves nothing. */
+  /**
+   * Reads the site's settings, and generates initial settings for roles that are not set up yet.
+   * Saves nothing.
+   */
   public static ServerSetup of(MachineLayout layout, String host, RegionId region)
       throws IOException {
     SettingsFile kafka = new SettingsFile(Role.KAFKA, layout);
@@ -63,7 +68,7 @@ public record ServerSetup(
     if (coordinator.isNew()) {
       coordinator.set(REGIONS, region);
       coordinator.set("kafka.replication-factor", 1);
-      coordinator.set(AuthoritySettings.DIRECTORY.name(), layout.certificates());
+      coordinator.set(CertificateAuthoritySettings.DIRECTORY.name(), layout.certificates());
     }
     if (agent.isNew()) {
       agent.set(SettingsFile.HOST, host);
@@ -77,34 +82,36 @@ public record ServerSetup(
   }
 
   /**
-   * Applies the given overrides, and updates the addresses that are derived from port settings. Saves nothing.
+   * Applies the given overrides, and updates the addresses that are derived from port settings.
+   * Saves nothing.
    *
    * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting
    */
   public void apply(SettingOverrides given) throws IOException, CommandFailure {
     given.applyTo(roles());
-    derive(given, coordinator, AuthoritySettings.JOIN_URL.name(), url(), API_PORT);
+    derive(given, coordinator, CertificateAuthoritySettings.JOIN_URL.name(), url(), API_PORT);
     for (SettingsFile client : List.of(coordinator, agent)) {
       derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.PORT.name());
       derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.LOCAL_PORT.name());
     }
-    keepKafkaLocal(!given.has(AuthoritySettings.JOIN_KAFKA.name()));
+    keepKafkaLocal(!given.has(CertificateAuthoritySettings.JOIN_KAFKA.name()));
   }
 
   /**
    * Points this machine's roles to the broker's local port, because the machine may be unable to
-   * reach its own public name. 
- * @param tellsSites whether to record the broker's public address for joining sites
- */
+   * reach its own public name.
+   *
+   * @param tellsSites whether to record the broker's public address for joining sites
+   */
   private void keepKafkaLocal(boolean tellsSites) throws IOException {
     if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
       if (Loopback.isLoopback(host)) {
         return;
       }
-      kafka.set(BrokerConfig.LOCAL_PORT.name(), FreePort.any());
+      kafka.set(BrokerConfig.LOCAL_PORT.name(), FreePortFinder.any());
     }
     if (tellsSites && coordinator.get(SettingsFile.KAFKA).equals(brokerAddress())) {
-      coordinator.set(AuthoritySettings.JOIN_KAFKA.name(), brokerAddress());
+      coordinator.set(CertificateAuthoritySettings.JOIN_KAFKA.name(), brokerAddress());
     }
     for (SettingsFile client : List.of(coordinator, agent)) {
       if (client.get(SettingsFile.KAFKA).equals(brokerAddress())) {
@@ -167,10 +174,10 @@ public record ServerSetup(
     }
     new SystemdServices(layout).stop(roles());
     createCertificates(region, false);
-    replaceHost(coordinator, AuthoritySettings.JOIN_URL.name(), old);
+    replaceHost(coordinator, CertificateAuthoritySettings.JOIN_URL.name(), old);
     replaceHost(coordinator, SettingsFile.KAFKA, old);
     replaceHost(agent, SettingsFile.KAFKA, old);
-    replaceHost(coordinator, AuthoritySettings.JOIN_KAFKA.name(), old);
+    replaceHost(coordinator, CertificateAuthoritySettings.JOIN_KAFKA.name(), old);
     keepKafkaLocal(true);
     // Save now, so that a rerun after an interruption uses the same local broker port.
     kafka.save();
@@ -201,7 +208,10 @@ public record ServerSetup(
     }
   }
 
-  /** Replaces the host name {@code old} with the new one in the named setting. Leaves other hosts, such as a proxy, unchanged. */
+  /**
+   * Replaces the host name {@code old} with the new one in the named setting. Leaves other hosts,
+   * such as a proxy, unchanged.
+   */
   private void replaceHost(SettingsFile file, String name, String old) throws IOException {
     String pattern = "(^|//)" + Pattern.quote(Endpoint.inUrl(old)) + "(?=:|$)";
     if (!file.get(name).isEmpty() && !file.get(name).equals(localBroker())) {
@@ -219,7 +229,7 @@ public record ServerSetup(
   }
 
   public CertificateDirectory certificates() throws IOException {
-    ConfigKey<Duration> lifetime = AuthoritySettings.LIFETIME;
+    ConfigKey<Duration> lifetime = CertificateAuthoritySettings.LIFETIME;
     return new CertificateDirectory(
         layout.certificates(),
         Instant.now(),
@@ -231,7 +241,7 @@ public record ServerSetup(
     return layout
         .certificates()
         .resolve(Principals.COORDINATOR)
-        .resolve(RoleCertificate.AUTHORITIES);
+        .resolve(RoleCertificateFiles.AUTHORITIES);
   }
 
   /** The file of the first administrator's access key. */
@@ -239,13 +249,16 @@ public record ServerSetup(
     return files().administrator();
   }
 
-  private CoordinatorFiles files() throws IOException {
-    return new CoordinatorFiles(Path.of(coordinator.get("coordinator.data-directory")));
+  private CoordinatorDataDirectory files() throws IOException {
+    return new CoordinatorDataDirectory(Path.of(coordinator.get("coordinator.data-directory")));
   }
 
   /**
-   * Generates a recovery key, and saves only its public half. The caller must show the returned key to the user at once.
- * @param replace whether to replace an existing key. If false, and this machine has ever had a recovery key, returns empty, because the sites would refuse a new key
+   * Generates a recovery key, and saves only its public half. The caller must show the returned key
+   * to the user at once.
+   *
+   * @param replace whether to replace an existing key. If false, and this machine has ever had a
+   *     recovery key, returns empty, because the sites would refuse a new key
    */
   public Optional<RecoveryKey> createRecoveryKey(boolean replace) throws IOException {
     PinnedRecoveryKey pin = PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING)));
@@ -269,7 +282,8 @@ public record ServerSetup(
   }
 
   /**
-   * Checks that a configured site still has its certificate authority. Generating a new authority would lock out all other sites.
+   * Checks that a configured site still has its certificate authority. Generating a new authority
+   * would lock out all other sites.
    *
    * @throws CommandFailure with {@code REFUSED} if the site has settings but no authority
    */
@@ -285,7 +299,7 @@ public record ServerSetup(
   /** Creates the missing certificates, and renews those that are due. */
   public void createCertificates(RegionId region, boolean newAuthority) throws IOException {
     CertificateDirectory certificates = certificates();
-    RoleCertificate ofAgent = layout.agentCertificate();
+    RoleCertificateFiles ofAgent = layout.agentCertificate();
     String present = ofAgent.isPresent() ? TlsCertificate.commonNameOf(ofAgent.read()) : "";
     String agentName = Principals.isAgent(present, region) ? present : Principals.agent(region);
     if (newAuthority || !certificates.hasAuthority()) {
@@ -320,13 +334,14 @@ public record ServerSetup(
   }
 
   /**
-   * Issues the agent certificate for a site on this machine, without going through {@code join}. A matching existing certificate is kept, and renewed when due.
+   * Issues the agent certificate for a site on this machine, without going through {@code join}. A
+   * matching existing certificate is kept, and renewed when due.
    *
    * @param principal the region's user in Kafka
    */
   public void certify(MachineLayout site, RegionId region, String principal) throws IOException {
     CertificateDirectory certificates = certificates();
-    RoleCertificate role = site.agentCertificate();
+    RoleCertificateFiles role = site.agentCertificate();
     if (role.isPresent()
         && certificates.hasIssued(role.read())
         && TlsCertificate.commonNameOf(role.read()).equals(principal)) {

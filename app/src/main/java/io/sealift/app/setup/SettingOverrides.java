@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Changes to a site's settings, as a map from setting name to new value. An empty value removes a setting. */
+/**
+ * Changes to a site's settings, as a map from setting name to new value. An empty value removes a
+ * setting.
+ */
 public record SettingOverrides(Map<String, String> values) {
   /** The settings that {@code --set} cannot change, because the certificates depend on them. */
   private static final Set<String> FIXED =
@@ -27,7 +30,8 @@ public record SettingOverrides(Map<String, String> values) {
   }
 
   /**
-   * Validates each override, and applies it to every settings file that supports that setting. Does not save the files.
+   * Validates each override, and applies it to every settings file that supports that setting. Does
+   * not save the files.
    *
    * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting, or if two settings
    *     share a port or a directory

@@ -6,7 +6,7 @@ import io.sealift.app.layout.StoreAndKeySettings;
 import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ final class SetupOptions {
   private @Nullable Path directory;
 
   MachineLayout layout() throws IOException, CommandFailure {
-    if (directory == null && !ActingUser.isRoot()) {
+    if (directory == null && !EffectiveUser.isRoot()) {
       throw CommandFailure.usage(
           "only root can set up the services: use sudo, or name a directory of your own with"
               + " --dir");

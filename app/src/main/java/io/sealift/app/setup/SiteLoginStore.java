@@ -35,8 +35,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Stores the login that {@code join} creates for the user. Its files are kept outside the site's directories, so that the agent cannot read or change them.
- * @param authorities the user's copy of the cluster's CA certificates. The file name is specific to the site, so a saved login that refers to this file is known to come from {@code join}
+ * Stores the login that {@code join} creates for the user. Its files are kept outside the site's
+ * directories, so that the agent cannot read or change them.
+ *
+ * @param authorities the user's copy of the cluster's CA certificates. The file name is specific to
+ *     the site, so a saved login that refers to this file is known to come from {@code join}
  */
 record SiteLoginStore(
     Map<String, String> environment, String region, Path authorities, Consumer<String> lines) {
@@ -67,7 +70,10 @@ record SiteLoginStore(
         lines);
   }
 
-  /** Generates the secret for the user's new access key. Saves it before the join token is redeemed, so that an interrupted join can be repeated. */
+  /**
+   * Generates the secret for the user's new access key. Saves it before the join token is redeemed,
+   * so that an interrupted join can be repeated.
+   */
   SiteApi.JoiningLogin prepare(JoinToken token) throws IOException, CommandFailure {
     Optional<String> earlier = saved().map(AccessKey::id);
     String start = token.id() + " ";
@@ -101,7 +107,10 @@ record SiteLoginStore(
     return settings;
   }
 
-  /** Updates the server address in the saved login. Does nothing if this user has no login for the site. */
+  /**
+   * Updates the server address in the saved login. Does nothing if this user has no login for the
+   * site.
+   */
   void move(URI server) throws IOException, CommandFailure {
     Optional<AccessKey> key = saved();
     if (key.isPresent()) {
@@ -153,7 +162,8 @@ record SiteLoginStore(
   }
 
   /**
-   * Returns the name under which the login is saved: the region's name, with a numeric suffix if that name is taken.
+   * Returns the name under which the login is saved: the region's name, with a numeric suffix if
+   * that name is taken.
    */
   String context() throws CommandFailure {
     Map<String, Map<String, String>> all = SavedContexts.of(environment).all();

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /** Checks and saves the S3 and Vault settings of this machine's agent during set-up. */
 public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettingsChange change) {
   /**
-   * Merges the AWS environment variables into the agent's settings. The caller must already have applied {@code options} to {@code agent}. Saves nothing.
+   * Merges the AWS environment variables into the agent's settings. The caller must already have
+   * applied {@code options} to {@code agent}. Saves nothing.
    *
    * @throws CommandFailure with {@code USAGE} if the settings are invalid, or the service could not
    *     use the credentials
@@ -69,9 +70,11 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
   }
 
   /**
-   * Checks that the S3 bucket and Vault work and support the given number of agents. Then runs the additional checks in {@code more}.
+   * Checks that the S3 bucket and Vault work and support the given number of agents. Then runs the
+   * additional checks in {@code more}.
    *
-   * @throws IOException if a server is unusable, or the new location does not contain the region's existing store
+   * @throws IOException if a server is unusable, or the new location does not contain the region's
+   *     existing store
    * @throws CommandFailure with {@code USAGE} if the settings are invalid
    */
   public <T> T check(int agents, StoreSettingsChange.SettingsCheck<T, CommandFailure> more)
@@ -98,7 +101,10 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
     }
   }
 
-  /** Saves any new S3 credentials, and tells the user where the agent will read its credentials from. */
+  /**
+   * Saves any new S3 credentials, and tells the user where the agent will read its credentials
+   * from.
+   */
   public void save(Consumer<String> notices) throws IOException {
     if (change.credentials().isPresent()) {
       layout.writeSettings(layout.s3Credentials(), change.credentials().get());

@@ -36,8 +36,9 @@ final class DeferredRegionStarter implements AutoCloseable {
 
   /**
    * Creates a starter with no regions waiting yet.
- * @param notices receives a message when a region starts or stops waiting, or its reason changes
- * @param failures receives the region and the error message when a start fails permanently
+   *
+   * @param notices receives a message when a region starts or stops waiting, or its reason changes
+   * @param failures receives the region and the error message when a start fails permanently
    */
   DeferredRegionStarter(Consumer<String> notices, BiConsumer<RegionId, String> failures) {
     this.notices = notices;
@@ -82,7 +83,8 @@ final class DeferredRegionStarter implements AutoCloseable {
   }
 
   /**
-   * Tests the region's S3 server and Vault, and returns the error message if one fails. Such a failure is worth retrying.
+   * Tests the region's S3 server and Vault, and returns the error message if one fails. Such a
+   * failure is worth retrying.
    *
    * @throws IOException if the settings do not allow the region's number of agents
    */

@@ -71,8 +71,11 @@ public final class DemoCommand extends Subcommand {
   @Option(names = "--keep", description = "Keep the cluster running, and show how to use it.")
   private boolean keep;
 
-  /** Creates the command.
- * @param commands builds the client command tree for a given set of environment variables */
+  /**
+   * Creates the command.
+   *
+   * @param commands builds the client command tree for a given set of environment variables
+   */
   public DemoCommand(Function<Map<String, String>, CommandLine> commands) {
     this.commands = commands;
   }

@@ -20,9 +20,7 @@ final class DemoImage {
 
   private DemoImage() {}
 
-  /**
-   * Writes the demo image in chunks of 1 MiB: about 40% random data, 20% text and 40% holes.
-   */
+  /** Writes the demo image in chunks of 1 MiB: about 40% random data, 20% text and 40% holes. */
   static void write(Path file, long sizeBytes) throws IOException {
     SplittableRandom random = new SplittableRandom(SEED);
     byte[] text =
@@ -53,7 +51,10 @@ final class DemoImage {
     }
   }
 
-  /** Overwrites 2% of a raw disk, at most 32 MiB, with new data. Returns the number of bytes overwritten. */
+  /**
+   * Overwrites 2% of a raw disk, at most 32 MiB, with new data. Returns the number of bytes
+   * overwritten.
+   */
   static long change(Path file) throws IOException {
     SplittableRandom random = new SplittableRandom();
     byte[] stretch = new byte[STRETCH_BYTES];

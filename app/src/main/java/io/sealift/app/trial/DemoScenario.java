@@ -33,8 +33,11 @@ final class DemoScenario {
   private final List<RawDisk> disks;
   private final List<Export> exports = new ArrayList<>();
 
-  /** Creates the scenario.
- * @param disks the disks of version 1; the demo changes and compares only the first */
+  /**
+   * Creates the scenario.
+   *
+   * @param disks the disks of version 1; the demo changes and compares only the first
+   */
   DemoScenario(DemoCommandRunner line, Path work, PrintWriter story, List<RawDisk> disks) {
     this.disks = List.copyOf(disks);
     this.line = line;

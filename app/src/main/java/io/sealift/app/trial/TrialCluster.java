@@ -13,7 +13,7 @@ import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.setup.StoreSetup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.ClusterStatusLock;
+import io.sealift.client.TrialClusterStartupLock;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
@@ -27,7 +27,7 @@ import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +49,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Runs a trial cluster in this process: the broker, the coordinator and the agents. Its state is kept in one directory, and survives restarts and {@code kill -9}.
+ * Runs a trial cluster in this process: the broker, the coordinator and the agents. Its state is
+ * kept in one directory, and survives restarts and {@code kill -9}.
  */
 public final class TrialCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -87,10 +88,10 @@ public final class TrialCluster implements AutoCloseable {
           opened(
               Coordinator.start(
                   own,
-                  opened(new Telemetry()),
+                  opened(new RoleMetricsRegistry()),
                   reason -> {},
                   BackedUpSiteFiles.of(own, settings.layout())));
-      opened(ClusterStatusLock.listening(settings.layout().root(), loopbackPort).set());
+      opened(TrialClusterStartupLock.listening(settings.layout().root(), loopbackPort).set());
       startAgents();
       AtomicFile.writePrivate(
           settings.layout().clientFile(),
@@ -129,7 +130,8 @@ public final class TrialCluster implements AutoCloseable {
   }
 
   /**
-   * Locks the directory and prepares the sites' settings. For a new cluster, validates the options before creating the lock, so that an invalid option leaves no files behind.
+   * Locks the directory and prepares the sites' settings. For a new cluster, validates the options
+   * before creating the lock, so that an invalid option leaves no files behind.
    */
   private TrialSiteConfigurer lockAndPlan(Map<String, String> environment)
       throws IOException, CommandFailure {
@@ -209,7 +211,9 @@ public final class TrialCluster implements AutoCloseable {
         Optional.of(sites.server().authorities()));
   }
 
-  /** The address of the coordinator's metrics. A restart reuses the same port if that is still free. */
+  /**
+   * The address of the coordinator's metrics. A restart reuses the same port if that is still free.
+   */
   public String metrics() {
     return "http://%s:%d/metrics".formatted(TrialSiteConfigurer.HOST, coordinator.metricsPort());
   }
@@ -255,7 +259,7 @@ public final class TrialCluster implements AutoCloseable {
       List<Runnable> ofRegion = new ArrayList<>();
       for (int number = 1; number <= settings.agentsPerRegion(); number++) {
         RegionAgentSettings agent = agentSettings(site, region, number);
-        Telemetry telemetry = opened(new Telemetry());
+        RoleMetricsRegistry telemetry = opened(new RoleMetricsRegistry());
         ofRegion.add(() -> startAgent(agent, telemetry));
       }
       DeferredRegionStarter.RegionStart start =
@@ -277,8 +281,8 @@ public final class TrialCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the settings for one of a region's agents; {@code number} starts at 1. All agents share one
-   * settings file, but each has a separate id, audit file and scratch directory.
+   * Returns the settings for one of a region's agents; {@code number} starts at 1. All agents share
+   * one settings file, but each has a separate id, audit file and scratch directory.
    */
   private static RegionAgentSettings agentSettings(StoreSetup site, RegionId region, int number)
       throws CommandFailure {
@@ -296,7 +300,7 @@ public final class TrialCluster implements AutoCloseable {
     return RegionAgentConfig.of(site.agent().read(own)).withoutStopGrace();
   }
 
-  private void startAgent(RegionAgentSettings agent, Telemetry telemetry) {
+  private void startAgent(RegionAgentSettings agent, RoleMetricsRegistry telemetry) {
     try {
       RegionAgent started = RegionAgent.start(agent, telemetry);
       started.failure().thenAccept(reason -> regionStopped(agent.region(), reason));

@@ -13,7 +13,8 @@ import java.util.Optional;
 /**
  * The options of a trial cluster. All but the number of agents are saved for the next start.
  *
- * @param port the plain HTTP port; 0 reuses the previous run's port if possible, or else picks a free one
+ * @param port the plain HTTP port; 0 reuses the previous run's port if possible, or else picks a
+ *     free one
  * @param kafka the bootstrap servers of an external Kafka
  * @param given setting overrides, keyed by region and then by setting name
  */

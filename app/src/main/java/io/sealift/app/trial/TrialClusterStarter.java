@@ -5,8 +5,8 @@ import io.sealift.app.run.ForegroundRunner;
 import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ClusterStatusLock;
 import io.sealift.client.RestFailure;
+import io.sealift.client.TrialClusterStartupLock;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.KnownSitesCache;
 import io.sealift.coordinator.problem.ProblemCode;
@@ -34,7 +34,10 @@ final class TrialClusterStarter {
 
   private TrialClusterStarter() {}
 
-  /** Returns the regions to start: those in {@code named}, or else the cluster's existing regions, or else the three default regions. */
+  /**
+   * Returns the regions to start: those in {@code named}, or else the cluster's existing regions,
+   * or else the three default regions.
+   */
   static List<RegionId> regions(TrialClusterLayout layout, List<String> named)
       throws IOException, CommandFailure {
     List<RegionId> regions = new ArrayList<>(named.isEmpty() ? layout.regions() : List.of());
@@ -63,7 +66,8 @@ final class TrialClusterStarter {
       CommandHintFormatter program,
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
-    try (ClusterStatusLock starting = ClusterStatusLock.starting(settings.layout().root())) {
+    try (TrialClusterStartupLock starting =
+        TrialClusterStartupLock.starting(settings.layout().root())) {
       Path logs = settings.layout().logs();
       System.setProperty("sealift.logs", logs.toString());
       Runnable onLocked =
@@ -93,8 +97,10 @@ final class TrialClusterStarter {
   }
 
   /**
-   * Waits for all agents, and warns about stores with data that the cluster does not know. 
- * @param user the user's environment variables; if present, the sites' addresses are also cached for that user
+   * Waits for all agents, and warns about stores with data that the cluster does not know.
+   *
+   * @param user the user's environment variables; if present, the sites' addresses are also cached
+   *     for that user
    */
   private static void awaitRegions(
       TrialCluster cluster,

@@ -38,7 +38,8 @@ final class TrialLoginSaver {
   }
 
   /**
-   * Makes the trial cluster the current context before it is ready. Other commands then wait for it to start, instead of using the previous cluster.
+   * Makes the trial cluster the current context before it is ready. Other commands then wait for it
+   * to start, instead of using the previous cluster.
    */
   void begin() {
     save(Map.of());

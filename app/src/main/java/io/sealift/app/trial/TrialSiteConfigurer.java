@@ -1,7 +1,7 @@
 package io.sealift.app.trial;
 
 import io.sealift.app.broker.BrokerConfig;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
@@ -13,13 +13,13 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class TrialSiteConfigurer {
     this.hasBroker =
         server.coordinator().isNew()
             ? settings.kafka().isEmpty()
-            : !server.coordinator().get(AuthoritySettings.DIRECTORY.name()).isEmpty();
+            : !server.coordinator().get(CertificateAuthoritySettings.DIRECTORY.name()).isEmpty();
     server.requireAuthority();
     configureServer();
     addAgent(serverRegion, server.agent(), environment);
@@ -126,7 +126,7 @@ final class TrialSiteConfigurer {
         settings.regions().stream().map(RegionId::value).collect(Collectors.joining(",")));
     if (!hasBroker) {
       // Remove the authority setting, or the coordinator would manage the external Kafka's ACLs.
-      coordinator.remove(AuthoritySettings.DIRECTORY.name());
+      coordinator.remove(CertificateAuthoritySettings.DIRECTORY.name());
       useOutsideKafka(coordinator);
     }
   }
@@ -146,12 +146,12 @@ final class TrialSiteConfigurer {
   private static String freePort(SettingsFile role, String name) throws IOException {
 
     return Integer.toString(
-        FreePort.preferredOrAny(role.isNew() ? 0 : FreePort.parse(role.get(name))));
+        FreePortFinder.preferredOrAny(role.isNew() ? 0 : FreePortFinder.parse(role.get(name))));
   }
 
   private String loopbackPort() throws IOException {
     if (settings.port() != 0) {
-      FreePort.require(settings.port());
+      FreePortFinder.require(settings.port());
       return Integer.toString(settings.port());
     }
     String last = server.coordinator().get(LOOPBACK_PORT);
@@ -225,7 +225,7 @@ final class TrialSiteConfigurer {
     Map<String, String> client = new TreeMap<>(Map.of("bootstrap.servers", kafkaServers()));
     if (hasBroker) {
       client.putAll(
-          RoleCertificate.clientProperties(
+          RoleCertificateFiles.clientProperties(
               server.layout().certificates().resolve(Principals.ADMIN)));
     }
     StringBuilder lines = new StringBuilder();

@@ -6,8 +6,8 @@ import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.run.ForegroundRunner;
 import io.sealift.app.setup.ServerSetup;
 import io.sealift.cli.argument.ByteCountConverter;
+import io.sealift.cli.command.InterruptibleCommand;
 import io.sealift.cli.command.Subcommand;
-import io.sealift.cli.command.TerminalCommand;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
@@ -126,7 +126,7 @@ public final class UpCommand extends Subcommand {
       }
     }
 
-    if (TerminalCommand.isTerminal(environment())) {
+    if (InterruptibleCommand.isTerminal(environment())) {
       err().println("Starting Sealift. This takes up to a minute.");
       err().flush();
     }

@@ -6,7 +6,7 @@ import io.sealift.agent.testing.RealDisk;
 import io.sealift.app.Sealift;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.ShareGroupLimits;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -121,19 +121,20 @@ class EmbeddedKafkaTest {
                 "--host=broker-1=kafka.invalid,localhost");
     assertThat(exitCode).isZero();
     Path certificate = directory.resolve("broker-1");
-    int local = FreePort.any();
+    int local = FreePortFinder.any();
 
     try (EmbeddedKafka kafka =
         EmbeddedKafka.startSecured(
             directory.resolve("kafka"),
             "kafka.invalid",
-            FreePort.any(),
+            FreePortFinder.any(),
             Optional.of(local),
             new BrokerTlsSettings(
                 certificate.resolve("kafka.pem"), certificate.resolve("ca.pem")))) {
       assertThat(kafka.bootstrapServers()).startsWith("kafka.invalid:");
       var own =
-          new KafkaSettings("localhost:" + local, RoleCertificate.clientProperties(certificate));
+          new KafkaSettings(
+              "localhost:" + local, RoleCertificateFiles.clientProperties(certificate));
       try (Admin admin = Admin.create(own.admin());
           var producer = new KafkaProducer<String, byte[]>(own.transactionalProducer("test"))) {
         admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();

@@ -87,10 +87,12 @@ class DoctorCommandTest {
 
   @Test
   void aFailedUnitHasOnlyTheCauseOfItsLastStart() {
-    assertThat(SystemTools.cause("sealift: no store\nx.service: Failed with result 'exit-code'."))
+    assertThat(
+            SystemCommandRunner.cause(
+                "sealift: no store\nx.service: Failed with result 'exit-code'."))
         .isEqualTo("no store");
     assertThat(
-            SystemTools.cause(
+            SystemCommandRunner.cause(
                 "Starting\nx.service: Failed to set up mount namespacing\nFailed to start x"))
         .isEqualTo("x.service: Failed to set up mount namespacing");
   }

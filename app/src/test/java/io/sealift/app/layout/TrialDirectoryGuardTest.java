@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ class TrialDirectoryGuardTest {
 
   @Test
   void aMarkedDirectoryOfAnotherUserIsRefused() throws IOException {
-    assumeMachine(ActingUser.isRoot(), "only root can give a directory away");
+    assumeMachine(EffectiveUser.isRoot(), "only root can give a directory away");
 
     assertIsNotUsedUnnamed(Files.setAttribute(marked("project"), "unix:uid", 65_533));
   }
@@ -79,7 +79,7 @@ class TrialDirectoryGuardTest {
 
   @Test
   void theDirectoryOfAnotherUserIsRefused() throws IOException {
-    assumeMachine(ActingUser.isRoot(), "only root can give a directory away");
+    assumeMachine(EffectiveUser.isRoot(), "only root can give a directory away");
     Path planted = Files.createDirectory(parent.resolve("planted"));
     Files.setAttribute(planted, "unix:uid", 65_533);
     Path link = Files.createSymbolicLink(parent.resolve("link"), planted);
@@ -112,7 +112,7 @@ class TrialDirectoryGuardTest {
 
     for (int start = 0; start < 2; start++) {
       // Root refuses a directory that others can write.
-      Files.setAttribute(root, "unix:mode", ActingUser.isRoot() ? 0755 : 0777);
+      Files.setAttribute(root, "unix:mode", EffectiveUser.isRoot() ? 0755 : 0777);
       access(root).lock().close();
       assertThat(mode(root)).isEqualTo("rwx------");
     }

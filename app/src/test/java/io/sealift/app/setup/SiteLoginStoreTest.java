@@ -10,7 +10,7 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.SiteApi;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.JoinToken;
 import io.sealift.security.signature.AccessKey;
@@ -89,7 +89,7 @@ class SiteLoginStoreTest {
 
   @Test
   void rootRefusesALinkToADirectoryThatOthersCanChange() throws Exception {
-    assumeMachine(ActingUser.isRoot(), "needs root");
+    assumeMachine(EffectiveUser.isRoot(), "needs root");
     Path open = Files.createDirectory(home.resolve("open"));
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
     Files.createSymbolicLink(home.resolve(".config"), open);

@@ -70,7 +70,7 @@ public final class RegionResolver {
       throws IOException, InterruptedException {
     try {
       // The version's oldest image is its original import. Looking for an image without a source
-// region would not work, because later imports of the same version (seeds) match too.
+      // region would not work, because later imports of the same version (seeds) match too.
       return client
           .call(
               VersionApi.LOOK_UP_IMAGE,

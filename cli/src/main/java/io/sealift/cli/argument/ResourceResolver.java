@@ -44,7 +44,9 @@ public record ResourceResolver(ApiClient client) {
     SNAPSHOT("snapshot", SnapshotId.PREFIX),
     KEY("key", KeyId.PREFIX),
     JOB("job", CopyJobId.PREFIX),
-    /** An operation. An id prefix matches only running operations; finished ones need the full id. */
+    /**
+     * An operation. An id prefix matches only running operations; finished ones need the full id.
+     */
     OPERATION("operation", CopyJobId.PREFIX);
 
     private static final int RANDOM_CHARACTERS = 20;
@@ -83,7 +85,8 @@ public record ResourceResolver(ApiClient client) {
   }
 
   /**
-   * Resolves a name or an id prefix to an id. A complete id is returned without asking the coordinator, unless a region is given.
+   * Resolves a name or an id prefix to an id. A complete id is returned without asking the
+   * coordinator, unless a region is given.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
    *     do
@@ -94,7 +97,8 @@ public record ResourceResolver(ApiClient client) {
   }
 
   /**
-   * Looks up an image. If it is found by name, the result also includes its copies in all regions, and any warning about its version.
+   * Looks up an image. If it is found by name, the result also includes its copies in all regions,
+   * and any warning about its version.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several
    *     do

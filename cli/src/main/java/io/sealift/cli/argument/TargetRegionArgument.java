@@ -41,10 +41,11 @@ public record TargetRegionArgument(String region, String key) {
   }
 
   /**
-   * Replaces {@code all} or {@code all=KEY} with one value for each region. An explicit {@code REGION=KEY} takes precedence.
- * @param typed the values of {@code --to}
- * @param all the value in {@code typed} to expand
+   * Replaces {@code all} or {@code all=KEY} with one value for each region. An explicit {@code
+   * REGION=KEY} takes precedence.
    *
+   * @param typed the values of {@code --to}
+   * @param all the value in {@code typed} to expand
    * @throws CommandFailure with {@code USAGE} if the key after {@code all=} is empty
    */
   public static List<String> expand(List<String> typed, String all, List<String> regions)

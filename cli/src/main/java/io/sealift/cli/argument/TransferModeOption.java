@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.transfer.TransferOffer;
+import io.sealift.client.transfer.AgentTransferPermit;
 import io.sealift.protocol.message.TransferMode;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +27,11 @@ public final class TransferModeOption {
 
   /**
    * Returns the transfer mode that the user has chosen, or else the default.
- * @param word the name of the coordinator's default mode
+   *
+   * @param word the name of the coordinator's default mode
    */
   public TransferMode orDefault(String word) {
-    return transfer == null ? TransferOffer.transferOf(word) : transfer;
+    return transfer == null ? AgentTransferPermit.transferOf(word) : transfer;
   }
 
   /**
@@ -40,7 +41,8 @@ public final class TransferModeOption {
    * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
    */
   public TransferMode requireAllowedBy(String setting) throws CommandFailure {
-    Optional<String> refusal = orDefault(setting).refusalUnder(TransferOffer.transferOf(setting));
+    Optional<String> refusal =
+        orDefault(setting).refusalUnder(AgentTransferPermit.transferOf(setting));
     if (refusal.isPresent()) {
       throw CommandFailure.refused("--transfer: " + refusal.get());
     }

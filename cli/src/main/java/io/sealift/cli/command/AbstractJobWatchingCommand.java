@@ -84,7 +84,8 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   }
 
   /**
-   * Formats the total and the transferred bytes of a successful job. Empty unless fewer bytes than the total were transferred.
+   * Formats the total and the transferred bytes of a successful job. Empty unless fewer bytes than
+   * the total were transferred.
    */
   private static String sent(JobJson job) {
     long total = 0;
@@ -112,7 +113,8 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   }
 
   /**
-   * Suggests {@code --transfer compact} if the job transferred more than half of the image's bytes. Does nothing for an image's first version.
+   * Suggests {@code --transfer compact} if the job transferred more than half of the image's bytes.
+   * Does nothing for an image's first version.
    */
   private void explainSmallSaving(JobJson job) {
     boolean sentMost =

@@ -22,7 +22,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
 /** A command that calls a coordinator or a site. */
-public abstract class ClientCommand extends TerminalCommand {
+public abstract class ClientCommand extends InterruptibleCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private ClusterSettingsSource clusterSource =
@@ -87,7 +87,10 @@ public abstract class ClientCommand extends TerminalCommand {
     return Optional.of(newClient(found.orElseThrow()));
   }
 
-  /** Returns the caller's account id if the caller is an administrator and has not passed {@code --account}. */
+  /**
+   * Returns the caller's account id if the caller is an administrator and has not passed {@code
+   * --account}.
+   */
   protected final Optional<AccountId> administratorAccount(ApiClient client)
       throws IOException, InterruptedException {
     if (program().account().isPresent()) {
@@ -103,8 +106,8 @@ public abstract class ClientCommand extends TerminalCommand {
    * Returns an object that waits until the sites have applied the latest changes. A command that
    * changes images or access rights must wait on it before it exits.
    */
-  protected final SiteSyncBarrier sites() {
-    return new SiteSyncBarrier(new KnownSitesCache(api.orElseThrow(), environment()), notes());
+  protected final SiteSyncWaiter sites() {
+    return new SiteSyncWaiter(new KnownSitesCache(api.orElseThrow(), environment()), notes());
   }
 
   /**

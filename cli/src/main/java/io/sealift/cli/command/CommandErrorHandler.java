@@ -9,11 +9,11 @@ import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.file.DataFormat;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.ServiceUser;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import io.sealift.security.authority.LoginString;
-import io.sealift.security.tls.CertificateProblem;
+import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -84,7 +84,8 @@ public final class CommandErrorHandler
     boolean isUnknownOrMissing =
         problem instanceof CommandLine.UnmatchedArgumentException
             || problem instanceof CommandLine.MissingParameterException;
-    if (isUnknownOrMissing && command.getCommandSpec().userObject() instanceof UsageAdvice advice) {
+    if (isUnknownOrMissing
+        && command.getCommandSpec().userObject() instanceof UsageHintProvider advice) {
       advice.usageAdvice().forEach(line -> print(command.getErr(), line));
     }
     print(command.getErr(), "try '%s --help'".formatted(command.getCommandSpec().qualifiedName()));
@@ -186,8 +187,8 @@ public final class CommandErrorHandler
     }
     if (problem instanceof AccessDeniedException denied) {
       // Name the service user in the message if the process started as root. Root is never denied
-// access, so the process must have switched to that user.
-      return ActingUser.startedAsRoot()
+      // access, so the process must have switched to that user.
+      return EffectiveUser.startedAsRoot()
           ? "no permission: %s; if the services use it, it must exist and belong to the user %s"
               .formatted(denied.getFile(), ServiceUser.NAME)
           : "no permission: " + denied.getFile();
@@ -201,7 +202,7 @@ public final class CommandErrorHandler
     if (problem instanceof InterruptedException) {
       return "interrupted";
     }
-    Optional<String> refused = CertificateProblem.of(problem);
+    Optional<String> refused = TlsErrorClassifier.of(problem);
     if (refused.isPresent() && !String.valueOf(problem.getMessage()).contains(refused.get())) {
       return "%s: the server's certificate %s"
           .formatted(firstLine(String.valueOf(problem.getMessage())), refused.get());

@@ -44,7 +44,10 @@ public final class JobWatcher {
   /** How long a command retries an unreachable coordinator before its job has started. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Long-poll parameters that wait for the job's end, with a timeout short enough to refresh a progress bar. */
+  /**
+   * Long-poll parameters that wait for the job's end, with a timeout short enough to refresh a
+   * progress bar.
+   */
   public static final JobWait UNTIL_END = new JobWait(Optional.of(300));
 
   private final ApiClient client;
@@ -52,8 +55,11 @@ public final class JobWatcher {
   private final CommandHintFormatter program;
   private final WaitReasonTracker waits;
 
-  /** Creates a watcher for a job.
- * @param waits receives the reasons why the job is waiting */
+  /**
+   * Creates a watcher for a job.
+   *
+   * @param waits receives the reasons why the job is waiting
+   */
   public JobWatcher(
       ApiClient client, String jobId, WaitReasonTracker waits, CommandHintFormatter program) {
     this.program = program;

@@ -38,7 +38,8 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   }
 
   /**
-   * Waits until the operation has succeeded. If the operation is blocked, for example because its region is offline, stops waiting after a few seconds and returns its current state.
+   * Waits until the operation has succeeded. If the operation is blocked, for example because its
+   * region is offline, stops waiting after a few seconds and returns its current state.
    *
    * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
    */
@@ -70,7 +71,8 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   }
 
   /**
-   * Fetches the operation's state. Also registers a message for Ctrl-C, which tells the user that the operation keeps running.
+   * Fetches the operation's state. Also registers a message for Ctrl-C, which tells the user that
+   * the operation keeps running.
    */
   public OperationJson current(OperationAccepted accepted)
       throws IOException, InterruptedException {

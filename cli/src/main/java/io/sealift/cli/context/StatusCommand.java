@@ -2,8 +2,8 @@ package io.sealift.cli.context;
 
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.backup.BackupTable;
-import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.command.region.RegionHealthText;
+import io.sealift.cli.command.region.RegionLinkTable;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.cli.terminal.ProblemFormatter;
 import io.sealift.cli.terminal.SoftwareReleaseSummary;
@@ -86,7 +86,7 @@ public final class StatusCommand extends ClientCommand {
     printout.table(
         List.of("REGION", "AGENTS", "COPIES", "STORAGE", "KEYS", "FREE"),
         regions.stream().map(StatusCommand::row).toList());
-    LinkTable.print(links, printout);
+    RegionLinkTable.print(links, printout);
     if (backups.flatMap(BackupApi.BackupsJson::recoveryKey).isPresent()) {
       printout.line("");
       BackupTable.print(backups.get(), printout);

@@ -121,7 +121,7 @@ public final class CommandHelp {
                   + spec.root().name()
                   + " help --all'"));
     }
-    List<String> examples = Examples.of(spec);
+    List<String> examples = CommandExamples.of(spec);
     if (!examples.isEmpty()) {
       lines.addAll(List.of("", "Examples:"));
       examples.forEach(example -> lines.add("  " + spec.root().name() + " " + example));
@@ -148,7 +148,7 @@ public final class CommandHelp {
   }
 
   // Renders the command list in the help. A record starts faster than a lambda here, because class
-// data sharing cannot archive lambdas for picocli's interfaces (old class file version).
+  // data sharing cannot archive lambdas for picocli's interfaces (old class file version).
   private record CommandList(List<Group> groups) implements IHelpSectionRenderer {
     @Override
     public String render(Help help) {

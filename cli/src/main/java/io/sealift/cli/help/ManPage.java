@@ -58,7 +58,7 @@ public final class ManPage {
     for (ExitCode code : ExitCode.values()) {
       entry(Integer.toString(code.value()), code.meaning());
     }
-    List<String> examples = Examples.of(command);
+    List<String> examples = CommandExamples.of(command);
     if (!examples.isEmpty()) {
       section("EXAMPLES", ".nf");
       examples.forEach(example -> line(plain(command.root().name() + " " + example)));

@@ -33,7 +33,8 @@ public record CommandHintFormatter(
   private static final String FILE_COMMANDS = "up|restore";
 
   /**
-   * The command that needs an installed site's {@code --dir} in suggested command lines. All other commands find the cluster through a saved login.
+   * The command that needs an installed site's {@code --dir} in suggested command lines. All other
+   * commands find the cluster through a saved login.
    */
   private static final String SITE_COMMANDS = "restore";
 
@@ -101,7 +102,7 @@ public record CommandHintFormatter(
     List<String> options =
         command.name().matches(FILE_COMMANDS) ? List.of("--dir") : List.of("--dir", "--context");
     // These options select the cluster only if the command has all of them. Otherwise they mean
-// something else, as in 'login --context', and must not be copied into hints.
+    // something else, as in 'login --context', and must not be copied into hints.
     return command.optionsMap().keySet().containsAll(options) ? options : List.of();
   }
 

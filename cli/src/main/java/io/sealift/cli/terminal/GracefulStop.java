@@ -57,7 +57,10 @@ public final class GracefulStop implements AutoCloseable {
     }
   }
 
-  /** Whether a termination signal was received. If so, later exceptions may just result from the thread interrupt. */
+  /**
+   * Whether a termination signal was received. If so, later exceptions may just result from the
+   * thread interrupt.
+   */
   public boolean isRequested() {
     return requested;
   }

@@ -85,7 +85,10 @@ public final class LineProgressDisplay implements ProgressDisplay {
     out.flush();
   }
 
-  /** The last printed progress of a task, or its initial progress if none was printed yet. {@code since} is the task's start time. */
+  /**
+   * The last printed progress of a task, or its initial progress if none was printed yet. {@code
+   * since} is the task's start time.
+   */
   private record PrintedProgress(
       String state, Instant since, Instant at, long bytesDone, boolean complete) {
     boolean isOutdatedBy(String newState, long newBytes, boolean isComplete, Instant now) {

@@ -9,7 +9,10 @@ import java.nio.file.Path;
  * build has a separate directory, and the symbolic link {@code current} points to the active build.
  */
 public final class PackageUpgradeDetector {
-  /** The systemd status prefix that marks a service as needing a restart after a package upgrade. Do not change it: later releases of {@code sealift doctor} search for this text. */
+  /**
+   * The systemd status prefix that marks a service as needing a restart after a package upgrade. Do
+   * not change it: later releases of {@code sealift doctor} search for this text.
+   */
   public static final String NEEDS_RESTART = "needs a restart";
 
   private static final Path CURRENT = Path.of("/usr/lib/sealift/installed/current");

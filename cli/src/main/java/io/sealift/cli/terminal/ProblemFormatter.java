@@ -12,7 +12,10 @@ import java.util.function.Function;
  * consequences.
  */
 public final class ProblemFormatter {
-  /** The maximum number of consequences shown per problem. A Kafka outage would otherwise list every site. */
+  /**
+   * The maximum number of consequences shown per problem. A Kafka outage would otherwise list every
+   * site.
+   */
   private static final int MOST_CONSEQUENCES = 8;
 
   private ProblemFormatter() {}

@@ -31,7 +31,10 @@ public final class SoftwareReleaseSummary {
     }
   }
 
-  /** Formats the Sealift software releases that the head office and the sites run, for {@code sealift status}. */
+  /**
+   * Formats the Sealift software releases that the head office and the sites run, for {@code
+   * sealift status}.
+   */
   public List<String> ofSites(ProgramJson headOffice, int columns) {
     List<String> lines = named("          %s at", columns);
     String sites = same.isEmpty() ? "" : " and " + Plurals.of(same.size(), "site");
@@ -48,7 +51,10 @@ public final class SoftwareReleaseSummary {
     return lines;
   }
 
-  /** Lists the machines whose Sealift release differs from the head office's, grouped by release and wrapped at {@code columns}. */
+  /**
+   * Lists the machines whose Sealift release differs from the head office's, grouped by release and
+   * wrapped at {@code columns}.
+   */
   private List<String> named(String format, int columns) {
     List<String> lines = new ArrayList<>();
     others.forEach(

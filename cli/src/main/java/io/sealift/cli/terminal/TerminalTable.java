@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 
 /** Aligns rows below a header. Each row has as many cells as the header. No cell is ever cut. */
 public record TerminalTable(List<String> head, List<List<String>> rows) {
-  /** The maximum width of a name column. A longer name overflows without widening the other rows. */
+  /**
+   * The maximum width of a name column. A longer name overflows without widening the other rows.
+   */
   private static final int WIDEST_NAME = 40;
 
   /** The minimum width of a wrapped column. */

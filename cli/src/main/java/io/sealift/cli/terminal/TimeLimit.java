@@ -29,7 +29,10 @@ public final class TimeLimit implements AutoCloseable {
     }
   }
 
-  /** Whether the timeout has expired. If so, later exceptions may just result from the thread interrupt. */
+  /**
+   * Whether the timeout has expired. If so, later exceptions may just result from the thread
+   * interrupt.
+   */
   public synchronized boolean isOver() {
     return over;
   }

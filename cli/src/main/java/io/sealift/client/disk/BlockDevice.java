@@ -22,7 +22,11 @@ public final class BlockDevice {
 
   private BlockDevice() {}
 
-  /** Returns the device's write counters, or a constant if sysfs is unavailable. Unlike the modification time, the counters also reveal writes through a mounted file system or another device file. */
+  /**
+   * Returns the device's write counters, or a constant if sysfs is unavailable. Unlike the
+   * modification time, the counters also reveal writes through a mounted file system or another
+   * device file.
+   */
   static String written(Path device) throws IOException {
     try (FileChannel channel = FileChannel.open(device, StandardOpenOption.READ)) {
       // Flush first: dirty pages are readable, but not yet in the device's write counters.
@@ -63,7 +67,10 @@ public final class BlockDevice {
     return Optional.empty();
   }
 
-  /** Reads the device's read-only flag. Trying to open the device would not reveal it, because Linux lets read-only devices be opened for writing. */
+  /**
+   * Reads the device's read-only flag. Trying to open the device would not reveal it, because Linux
+   * lets read-only devices be opened for writing.
+   */
   static boolean isReadOnly(Path device) throws IOException {
     Path flag = STATISTICS.resolve(number(device) + "/ro");
     return Files.exists(flag) && Files.readString(flag).startsWith("1");

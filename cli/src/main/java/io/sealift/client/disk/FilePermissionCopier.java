@@ -71,7 +71,8 @@ public final class FilePermissionCopier {
       if (!found.group().equals(wanted.group())) {
         view.setGroup(wanted.group());
       }
-      // Skip the ACL if the mode's group bits are all zero: they act as the ACL's mask, so the ACL would have no effect.
+      // Skip the ACL if the mode's group bits are all zero: they act as the ACL's mask, so the ACL
+      // would have no effect.
       if ((mode(older) & GROUP_BITS) != 0 && Platform.isLinux()) {
         passAccessList(older, newer);
       }

@@ -28,7 +28,10 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** A source disk that is read from an NBD server, such as a libvirt backup job. It never reconnects, because a new connection could see a later state of the disk. Thread-safe. */
+/**
+ * A source disk that is read from an NBD server, such as a libvirt backup job. It never reconnects,
+ * because a new connection could see a later state of the disk. Thread-safe.
+ */
 public final class NbdSourceDisk implements LocalDisk {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
@@ -65,7 +68,9 @@ public final class NbdSourceDisk implements LocalDisk {
   /** The first I/O failure, if any. All later calls fail with the same error. */
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
-  /** Connects to the NBD server, and queries which ranges of the disk are holes.
+  /**
+   * Connects to the NBD server, and queries which ranges of the disk are holes.
+   *
    * @throws ImageRefusedException if the export is writable or too large
    */
   public NbdSourceDisk(NbdAddress address)
@@ -197,7 +202,9 @@ public final class NbdSourceDisk implements LocalDisk {
     }
   }
 
-  /** Checks with a test read that the NBD server still responds, and so still serves the same disk. */
+  /**
+   * Checks with a test read that the NBD server still responds, and so still serves the same disk.
+   */
   @Override
   public void requireIntact() throws IOException, InterruptedException {
     read(ByteBuffer.allocate(1), 0);

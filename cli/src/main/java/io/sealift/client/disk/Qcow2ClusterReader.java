@@ -42,7 +42,10 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
     this.sizeBytes = sizeBytes;
   }
 
-  /** Returns a view of the virtual disk inside a qcow2 file, or {@code file} itself if it is not qcow2.
+  /**
+   * Returns a view of the virtual disk inside a qcow2 file, or {@code file} itself if it is not
+   * qcow2.
+   *
    * @throws FailureException with {@code FILE_REFUSED} if the file cannot be read
    */
   public static FileDisk.SparseFile of(FileDisk.SparseFile file) throws FailureException {

@@ -176,7 +176,10 @@ public final class QemuImageLock {
     }
   }
 
-  /** Takes QEMU's locks on a disk, so that no VM can start with it. The locks last until {@code descriptor}, which must be writable, is closed.
+  /**
+   * Takes QEMU's locks on a disk, so that no VM can start with it. The locks last until {@code
+   * descriptor}, which must be writable, is closed.
+   *
    * @throws LastErrorException if a VM uses it
    */
   static void hold(int descriptor) {

@@ -38,12 +38,17 @@ public record ChecksumLine(String algorithm, String name, String hex) {
     return new String(list, StandardCharsets.UTF_8).replace("\uFEFF", "");
   }
 
-  /** Parses a GNU-style checksum line, {@code HEX name}. Returns empty if the line has another form. */
+  /**
+   * Parses a GNU-style checksum line, {@code HEX name}. Returns empty if the line has another form.
+   */
   static Optional<ChecksumLine> gnu(String line) {
     return of(GNU.matcher(line));
   }
 
-  /** Parses a BSD-style checksum line, {@code SHA256 (name) = HEX}. Returns empty if the line has another form. */
+  /**
+   * Parses a BSD-style checksum line, {@code SHA256 (name) = HEX}. Returns empty if the line has
+   * another form.
+   */
   public static Optional<ChecksumLine> bsd(String line) {
     Matcher parts = BSD.matcher(line);
     return of(parts).filter(entry -> entry.algorithm.equals("SHA-" + parts.group("kind")));

@@ -52,7 +52,8 @@ public final class ChecksumList {
       throw CommandFailure.refused("is not a list of SHA-256 or SHA-512 checksums with file names");
     }
     Set<Checksum> found = exact.isEmpty() ? inDirectories : exact;
-    // An exactly matching name may have one checksum per algorithm. A match that ignores directories must be unique, because it could refer to different files.
+    // An exactly matching name may have one checksum per algorithm. A match that ignores
+    // directories must be unique, because it could refer to different files.
     long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
     if (found.size() > allowed) {
       throw CommandFailure.refused(

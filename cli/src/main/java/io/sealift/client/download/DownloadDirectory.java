@@ -25,7 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The private directory for a user's downloads. Each download has its own subdirectory, guarded by a one-byte lock in a shared lock file. The lock file is never deleted, because deletion would race with locking. Not thread-safe. */
+/**
+ * The private directory for a user's downloads. Each download has its own subdirectory, guarded by
+ * a one-byte lock in a shared lock file. The lock file is never deleted, because deletion would
+ * race with locking. Not thread-safe.
+ */
 public final class DownloadDirectory {
   /** A download that no run has used for this long is deleted. */
   private static final Duration KEPT = Duration.ofDays(7);

@@ -20,7 +20,10 @@ public final class DownloadUrl {
   private static final Pattern URL =
       Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
 
-  /** Matches ambiguous URLs, in which the text after the colon could be either a password containing a slash, or a port followed by a path containing an at sign. */
+  /**
+   * Matches ambiguous URLs, in which the text after the colon could be either a password containing
+   * a slash, or a port followed by a path containing an at sign.
+   */
   private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
   private static final int MAX_PORT = 65_535;
@@ -84,7 +87,10 @@ public final class DownloadUrl {
         .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");
   }
 
-  /** Redacts the credentials and query of each URL in {@code arguments} wherever {@code message} quotes that URL. */
+  /**
+   * Redacts the credentials and query of each URL in {@code arguments} wherever {@code message}
+   * quotes that URL.
+   */
   public static String withoutSecrets(String message, String[] arguments) {
     String safe = message;
     for (String argument : arguments) {

@@ -3,14 +3,14 @@ package io.sealift.client.download;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.QuantityFormat;
-import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.security.tls.CertificateProblem;
 import io.sealift.security.tls.SystemTrustStore;
+import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,7 +31,11 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Downloads files over HTTP, with support for redirects and proxies. Requests throw {@link IOException} for retryable errors, and {@link CommandFailure} for permanent ones. Not thread-safe. */
+/**
+ * Downloads files over HTTP, with support for redirects and proxies. Requests throw {@link
+ * IOException} for retryable errors, and {@link CommandFailure} for permanent ones. Not
+ * thread-safe.
+ */
 public final class HttpDownloadClient {
   static final int PIECE_BYTES = 256 << 10;
 
@@ -39,7 +43,7 @@ public final class HttpDownloadClient {
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
 
-  private final Proxies proxies;
+  private final ProxySettings proxies;
   private final SystemTrustStore authorities;
   private final Duration stall;
   private final Duration timeout;
@@ -64,7 +68,7 @@ public final class HttpDownloadClient {
    */
   HttpDownloadClient(
       Map<String, String> environment, Consumer<String> notes, Duration stall, Duration timeout) {
-    this.proxies = new Proxies(environment);
+    this.proxies = new ProxySettings(environment);
     this.authorities = SystemTrustStore.of(environment);
     this.notes = notes;
     this.stall = stall;
@@ -113,7 +117,8 @@ public final class HttpDownloadClient {
   /**
    * Repeats an attempt until it succeeds, or makes no progress for too long.
    *
-   * @param progress returns the number of bytes received; only exceeding its earlier maximum counts as progress
+   * @param progress returns the number of bytes received; only exceeding its earlier maximum counts
+   *     as progress
    */
   <T> T repeat(DownloadUrl address, LongSupplier progress, Attempt<T> attempt)
       throws InterruptedException, CommandFailure {
@@ -213,7 +218,7 @@ public final class HttpDownloadClient {
 
   private static String reason(IOException problem) {
     String text = Objects.requireNonNullElse(problem.getMessage(), "the connection failed");
-    Optional<String> refused = CertificateProblem.of(problem);
+    Optional<String> refused = TlsErrorClassifier.of(problem);
     if (refused.isPresent()) {
       return "its certificate " + refused.get();
     }
@@ -243,7 +248,7 @@ public final class HttpDownloadClient {
     throw switch (status) {
       case 404, 410 -> failure(ExitCode.NOT_FOUND, address, reason + " (not found)");
       case 401, 403 -> failure(ExitCode.REFUSED, address, reason + " (access denied)");
-      case 407 -> failure(ExitCode.FAILED, address, Proxies.REFUSED);
+      case 407 -> failure(ExitCode.FAILED, address, ProxySettings.REFUSED);
       default -> failure(ExitCode.FAILED, address, reason);
     };
   }

@@ -1,6 +1,6 @@
 package io.sealift.client.download;
 
-import io.sealift.client.ClientCodec;
+import io.sealift.client.ClientStateFileCodec;
 import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A partially downloaded file and its state file. The state records only bytes that were synced to disk, so resuming is safe after a power failure. Not thread-safe. 
+/**
+ * A partially downloaded file and its state file. The state records only bytes that were synced to
+ * disk, so resuming is safe after a power failure. Not thread-safe.
+ *
  * <p>Writes throw {@link UncheckedIOException}, so that they are not retried as network failures.
  */
 final class PartialDownload implements AutoCloseable {
@@ -36,7 +39,7 @@ final class PartialDownload implements AutoCloseable {
    *     different checksum are discarded
    */
   PartialDownload(Path file, String checksum) throws IOException {
-    this.stateFile = ClientCodec.file(file.resolveSibling(".state.json"), State.class);
+    this.stateFile = ClientStateFileCodec.file(file.resolveSibling(".state.json"), State.class);
     this.checksum = checksum;
     Optional<State> earlier =
         stateFile
@@ -55,7 +58,8 @@ final class PartialDownload implements AutoCloseable {
       Files.deleteIfExists(stateFile.path());
     }
     content = new RandomAccessFile(file.toFile(), "rw");
-    // Truncate only if needed: truncating updates the modification time, so the file would appear to have changed.
+    // Truncate only if needed: truncating updates the modification time, so the file would appear
+    // to have changed.
     if (content.length() > size) {
       content.setLength(size);
     }
@@ -73,7 +77,10 @@ final class PartialDownload implements AutoCloseable {
     return total;
   }
 
-  /** Returns the download's HTTP validator: a strong ETag or {@code Last-Modified} value, or an empty string. */
+  /**
+   * Returns the download's HTTP validator: a strong ETag or {@code Last-Modified} value, or an
+   * empty string.
+   */
   String validator() {
     return validator;
   }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Manages OpenStack Glance images through the {@code openstack} program, which reads its
  * credentials from {@code OS_*}.
  */
-record GlancePlatform(FollowConfig entry, HostCommandRunner programs)
+record GlancePlatform(ImageFollowConfig entry, HostCommandRunner programs)
     implements VmTemplatePlatform {
   private static final Set<String> UNFINISHED =
       Set.of("queued", "saving", "uploading", "importing", "killed");
@@ -29,7 +29,7 @@ record GlancePlatform(FollowConfig entry, HostCommandRunner programs)
       List<String> tags) {
     /** The tags that the user has added. */
     List<String> userTags() {
-      return tags.stream().filter(tag -> OwnershipTag.in(tag, id).isEmpty()).toList();
+      return tags.stream().filter(tag -> TemplateOwnershipTag.in(tag, id).isEmpty()).toList();
     }
   }
 
@@ -63,7 +63,7 @@ record GlancePlatform(FollowConfig entry, HostCommandRunner programs)
       entry
           .own(
               isOwn
-                  ? OwnershipTag.in(String.join(" ", image.tags()), image.id())
+                  ? TemplateOwnershipTag.in(String.join(" ", image.tags()), image.id())
                   : Optional.empty(),
               hasName,
               "the image %s with the name %s".formatted(image.id(), entry.name()))
@@ -75,7 +75,7 @@ record GlancePlatform(FollowConfig entry, HostCommandRunner programs)
   @Override
   public void add(TemplateSpec template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
-    OwnershipTag mark = template.mark();
+    TemplateOwnershipTag mark = template.mark();
     Map<String, String> properties = new TreeMap<>();
     if (template.isArm()) {
       properties.putAll(Map.of("hw_firmware_type", "uefi", "hw_architecture", "aarch64"));

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * Hands each new version to the user's program ({@code --run}) instead of a virtualization
  * platform. A file records the last version for which the program succeeded.
  */
-record HookScriptPlatform(FollowConfig entry, HostCommandRunner programs)
+record HookScriptPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     implements VmTemplatePlatform {
 
   private Path succeeded() {
@@ -24,7 +24,7 @@ record HookScriptPlatform(FollowConfig entry, HostCommandRunner programs)
   @Override
   public List<Template> list() throws IOException, CommandFailure {
     String text = Files.exists(succeeded()) ? Files.readString(succeeded()) : "";
-    return entry.own(OwnershipTag.in(text, entry.id()), false, entry.id()).stream()
+    return entry.own(TemplateOwnershipTag.in(text, entry.id()), false, entry.id()).stream()
         .map(mark -> new Template(entry.id(), mark, true, true))
         .toList();
   }
@@ -32,10 +32,11 @@ record HookScriptPlatform(FollowConfig entry, HostCommandRunner programs)
   @Override
   public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
-    OwnershipTag mark = template.mark();
+    TemplateOwnershipTag mark = template.mark();
     Build build = template.build();
     List<Path> disks = files.write();
-    // Delete the record of the last successful version first. If the hook fails halfway, a rollback to that version must run the hook again.
+    // Delete the record of the last successful version first. If the hook fails halfway, a rollback
+    // to that version must run the hook again.
     Files.deleteIfExists(succeeded());
     programs.runHook(
         entry.place(),

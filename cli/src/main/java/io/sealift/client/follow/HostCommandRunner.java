@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * Runs command-line tools such as {@code qm} and {@code incus}, without a terminal and without
  * input. One thread uses it.
  *
- * @param directory the tools' working directory, private to one {@link FollowConfig}
+ * @param directory the tools' working directory, private to one {@link ImageFollowConfig}
  */
 public record HostCommandRunner(Path directory, Map<String, String> environment) {
   /**
@@ -26,7 +26,10 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
   private static final List<String> SYSTEM_FOLDERS =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
-  /** Maps each tool to a regular expression that matches the secret environment variables passed on to that tool. */
+  /**
+   * Maps each tool to a regular expression that matches the secret environment variables passed on
+   * to that tool.
+   */
   private static final Map<String, String> NEEDED_SECRETS =
       Map.of(
           "openstack",
@@ -37,7 +40,10 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
           "skopeo",
           "(AWS|AZURE|GOOGLE|REGISTRY)_.*|(?i:.*_proxy)");
 
-  /** The number of trailing output lines included in an error message. Several are needed, because Proxmox prints status and usage text after the actual error. */
+  /**
+   * The number of trailing output lines included in an error message. Several are needed, because
+   * Proxmox prints status and usage text after the actual error.
+   */
   private static final int QUOTED_LINES = 5;
 
   private static final int QUOTED_LINE_CHARS = 160;
@@ -132,7 +138,10 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
     return environment.getOrDefault("PATH", "") + ":" + String.join(":", SYSTEM_FOLDERS);
   }
 
-  /** Returns the {@code PATH} for child processes and systemd timers, limited to trusted directories. */
+  /**
+   * Returns the {@code PATH} for child processes and systemd timers, limited to trusted
+   * directories.
+   */
   String path() throws IOException {
     return Subprocesses.trusted(searchPath());
   }

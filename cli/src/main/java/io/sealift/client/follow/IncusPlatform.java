@@ -16,7 +16,8 @@ import java.util.TreeMap;
  * Manages VM images in the default Incus project through the {@code incus} tool. Template names are
  * image aliases.
  */
-record IncusPlatform(FollowConfig entry, HostCommandRunner programs) implements VmTemplatePlatform {
+record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
+    implements VmTemplatePlatform {
   private static final String IMAGES = "/1.0/images";
   private static final String ALIASES = IMAGES + "/aliases";
   private static final String PROFILES = "/1.0/profiles";
@@ -45,8 +46,9 @@ record IncusPlatform(FollowConfig entry, HostCommandRunner programs) implements 
       return aliases.orElse(List.of()).contains(new NamedResource(alias));
     }
 
-    Optional<OwnershipTag> mark() {
-      return OwnershipTag.in(properties.orElse(Map.of()).getOrDefault(MARK, ""), fingerprint);
+    Optional<TemplateOwnershipTag> mark() {
+      return TemplateOwnershipTag.in(
+          properties.orElse(Map.of()).getOrDefault(MARK, ""), fingerprint);
     }
   }
 
@@ -107,9 +109,9 @@ record IncusPlatform(FollowConfig entry, HostCommandRunner programs) implements 
   @Override
   public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
-    OwnershipTag mark = template.mark();
+    TemplateOwnershipTag mark = template.mark();
     List<Path> disks = files.write();
-    Path scratch = FollowDiskCache.scratch(programs.directory());
+    Path scratch = TemplateDiskCache.scratch(programs.directory());
     Path yaml = scratch.resolve("metadata.yaml");
     Path archive = scratch.resolve("metadata.tar");
     // Include the template name in the description, so that the same disk imported under two names
@@ -144,7 +146,11 @@ record IncusPlatform(FollowConfig entry, HostCommandRunner programs) implements 
       Map<String, String> body = Map.of("name", alias, "target", wanted.id());
       if (holder.isEmpty()) {
         query("POST", ALIASES, body);
-      } else if (holder.get().mark().map(OwnershipTag::name).equals(Optional.of(entry.name()))) {
+      } else if (holder
+          .get()
+          .mark()
+          .map(TemplateOwnershipTag::name)
+          .equals(Optional.of(entry.name()))) {
         query("PATCH", ALIASES + "/" + alias, body);
       }
     }

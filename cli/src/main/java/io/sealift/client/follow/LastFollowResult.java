@@ -1,6 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ClientCodec;
+import io.sealift.client.ClientStateFileCodec;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.release.ProgramRelease;
@@ -40,7 +40,7 @@ public record LastFollowResult(
 
   /** Reads the last pass's result. Empty if the file is missing or damaged. */
   public static Optional<LastFollowResult> read(Path directory) {
-    return ClientCodec.file(directory.resolve(FILE), LastFollowResult.class).readOrEmpty();
+    return ClientStateFileCodec.file(directory.resolve(FILE), LastFollowResult.class).readOrEmpty();
   }
 
   /** Builds a new pass's result, counting consecutive failures. A manual run resets the count. */
@@ -75,7 +75,10 @@ public record LastFollowResult(
         report.program());
   }
 
-  /** Returns the remaining backoff after a failed update. The backoff ends early if an image version is released or rolled back, Sealift is upgraded, or the clock is set back. */
+  /**
+   * Returns the remaining backoff after a failed update. The backoff ends early if an image version
+   * is released or rolled back, Sealift is upgraded, or the clock is set back.
+   */
   public Optional<Duration> remainingBackoff(Optional<String> nowWanted, Instant now) {
     Duration left = Duration.between(now, at.plus(Backoff.FOLLOW.after(failures)));
     return failures > 0
@@ -108,7 +111,7 @@ public record LastFollowResult(
       notes.warn("the head office gets this result later: " + e.getMessage());
     }
     try {
-      ClientCodec.file(directory.resolve(FILE), LastFollowResult.class)
+      ClientStateFileCodec.file(directory.resolve(FILE), LastFollowResult.class)
           .update(new LastFollowResult(report, at, wanted, failures, byTimer, reported));
     } catch (IOException e) {
       notes.warn("cannot save this result: " + e.getMessage());

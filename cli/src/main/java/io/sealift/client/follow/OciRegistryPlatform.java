@@ -12,8 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Publishes images as KubeVirt container disks to an OCI repository, using {@code skopeo}. Each version is tagged with its number, and the current one also with {@code latest}. */
-record OciRegistryPlatform(FollowConfig entry, HostCommandRunner programs)
+/**
+ * Publishes images as KubeVirt container disks to an OCI repository, using {@code skopeo}. Each
+ * version is tagged with its number, and the current one also with {@code latest}.
+ */
+record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     implements VmTemplatePlatform {
   private static final String LATEST = "latest";
   private static final String MARK = "io.sealift.mark";
@@ -32,9 +35,9 @@ record OciRegistryPlatform(FollowConfig entry, HostCommandRunner programs)
      * Returns the annotation that marks this image as created by Sealift. It must name this image's
      * config digest, because derived images can inherit annotations.
      */
-    Optional<OwnershipTag> mark() {
+    Optional<TemplateOwnershipTag> mark() {
       String text = annotations.orElse(Map.of()).getOrDefault(MARK, "");
-      return config.flatMap(blob -> OwnershipTag.in(text, blob.digest()));
+      return config.flatMap(blob -> TemplateOwnershipTag.in(text, blob.digest()));
     }
   }
 
@@ -56,14 +59,14 @@ record OciRegistryPlatform(FollowConfig entry, HostCommandRunner programs)
     }
   }
 
-  private Optional<OwnershipTag> mark(String tag) throws IOException, InterruptedException {
+  private Optional<TemplateOwnershipTag> mark(String tag) throws IOException, InterruptedException {
     return programs.row(Manifest.class, "skopeo", "inspect", "--raw", address(tag)).mark();
   }
 
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
     List<String> tags = tags();
-    Optional<OwnershipTag> latest =
+    Optional<TemplateOwnershipTag> latest =
         tags.contains(LATEST) ? entry.own(mark(LATEST), true, address(LATEST)) : Optional.empty();
     List<Template> found = new ArrayList<>();
     for (String tag : tags.stream().filter(each -> each.matches("[0-9]+")).toList()) {
@@ -86,13 +89,13 @@ record OciRegistryPlatform(FollowConfig entry, HostCommandRunner programs)
   @Override
   public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
-    OwnershipTag mark = template.mark();
+    TemplateOwnershipTag mark = template.mark();
     String tag = Integer.toString(mark.version());
     if (tags().contains(tag)) {
       var unused = entry.own(mark(tag), true, address(tag));
     }
     List<Path> disks = files.write();
-    Path folder = FollowDiskCache.scratch(programs.directory());
+    Path folder = TemplateDiskCache.scratch(programs.directory());
     Path fresh = folder.resolve("new");
     try {
       TarFile.write(fresh, "disk/disk.qcow2", disks.get(0), QEMU);

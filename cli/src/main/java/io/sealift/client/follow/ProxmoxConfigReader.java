@@ -26,7 +26,10 @@ record ProxmoxConfigReader(Path root) {
 
   private static final String ENDING = ".conf";
 
-  /** Returns this Proxmox node's name. Throws if the cluster file system is not mounted, so that callers do not conclude that there are no VMs. */
+  /**
+   * Returns this Proxmox node's name. Throws if the cluster file system is not mounted, so that
+   * callers do not conclude that there are no VMs.
+   */
   String node() throws IOException {
     Path local = root.resolve("local");
     if (!Files.isSymbolicLink(local)) {

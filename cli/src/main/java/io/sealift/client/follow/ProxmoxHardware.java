@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * The devices of a new template on Proxmox, as options of {@code qm}. Values from {@code --set}
  * override the defaults.
  */
-record ProxmoxHardware(FollowConfig entry, TemplateSpec template) {
+record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
   /**
    * Options that {@code --set} must not change: they identify Sealift's templates, or would prevent
    * creating an empty, stopped VM.
@@ -188,7 +188,9 @@ record ProxmoxHardware(FollowConfig entry, TemplateSpec template) {
     return volumes;
   }
 
-  /** Returns the {@code qm} options that import the disk files and add the VM's auxiliary volumes. */
+  /**
+   * Returns the {@code qm} options that import the disk files and add the VM's auxiliary volumes.
+   */
   Map<String, String> drives(List<Path> files) {
     Map<String, String> options = smallVolumes();
     for (int number = 0; number < files.size(); number++) {

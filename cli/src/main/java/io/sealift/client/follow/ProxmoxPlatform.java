@@ -22,9 +22,15 @@ import java.util.concurrent.ThreadLocalRandom;
  * {@code pvesh}. Nodes that share the storage also share the templates. Needs root.
  */
 record ProxmoxPlatform(
-    FollowConfig entry, HostCommandRunner programs, ProxmoxConfigReader files, UserMessages notes)
+    ImageFollowConfig entry,
+    HostCommandRunner programs,
+    ProxmoxConfigReader files,
+    UserMessages notes)
     implements VmTemplatePlatform {
-  /** The lowest VM id for templates. High, random ids avoid reusing the id of a deleted VM, whose leftover disks would be destroyed by the cleanup after a failed import. */
+  /**
+   * The lowest VM id for templates. High, random ids avoid reusing the id of a deleted VM, whose
+   * leftover disks would be destroyed by the cleanup after a failed import.
+   */
   private static final int FIRST_ID = 900_000_000;
 
   private static final int END_OF_IDS = 1_000_000_000;
@@ -61,7 +67,10 @@ record ProxmoxPlatform(
     return found;
   }
 
-  /** Returns all VMs of this node. If the storage is shared, also returns other nodes' templates that belong to this {@link FollowConfig} or have its template name. */
+  /**
+   * Returns all VMs of this node. If the storage is shared, also returns other nodes' templates
+   * that belong to this {@link ImageFollowConfig} or have its template name.
+   */
   private List<ProxmoxVm> visible() throws IOException, InterruptedException {
     String node = files.node();
     List<ProxmoxVm> all = files.vms();
@@ -165,14 +174,15 @@ record ProxmoxPlatform(
   }
 
   /** Whether this Proxmox node already has a VM with this ownership tag. */
-  private boolean isMaking(OwnershipTag mark) throws IOException {
+  private boolean isMaking(TemplateOwnershipTag mark) throws IOException {
     String node = files.node();
     return files.vms().stream()
         .anyMatch(vm -> vm.node().equals(node) && vm.mark().filter(mark::isSameAs).isPresent());
   }
 
   /** Returns the finished and in-progress templates of this version on other Proxmox nodes. */
-  private List<ProxmoxVm> rivals(OwnershipTag mark) throws IOException, InterruptedException {
+  private List<ProxmoxVm> rivals(TemplateOwnershipTag mark)
+      throws IOException, InterruptedException {
     List<ProxmoxVm> rivals = new ArrayList<>();
     for (ProxmoxVm vm : visible()) {
       if (!isLocal(vm)
@@ -195,7 +205,7 @@ record ProxmoxPlatform(
    * Waits while another node adds this version to the shared storage. Returns whether one has added
    * it.
    */
-  private boolean awaitOtherNodes(OwnershipTag mark)
+  private boolean awaitOtherNodes(TemplateOwnershipTag mark)
       throws IOException, InterruptedException, CommandFailure {
     for (List<ProxmoxVm> rivals = rivals(mark); !rivals.isEmpty(); rivals = rivals(mark)) {
       ProxmoxVm rival = rivals.get(0);
@@ -245,7 +255,10 @@ record ProxmoxPlatform(
     }
   }
 
-  /** Moves the resource pool, tags and name from the old templates to {@code wanted}. Renaming comes last, because a retry after a crash looks up the old templates by name. */
+  /**
+   * Moves the resource pool, tags and name from the old templates to {@code wanted}. Renaming comes
+   * last, because a retry after a crash looks up the old templates by name.
+   */
   @Override
   public void makeCurrent(Template wanted, List<Template> others)
       throws IOException, InterruptedException {
@@ -258,7 +271,8 @@ record ProxmoxPlatform(
       ProxmoxVm old = files.vm(other.id());
       String name = other.mark().numberedName();
       if (files.isOffline(old.node())) {
-        // Only warn: the old template cannot be renamed while its node is offline, but nobody can clone it either.
+        // Only warn: the old template cannot be renamed while its node is offline, but nobody can
+        // clone it either.
         notes.warn(
             "the template %s keeps the name %s too, until its node %s is back"
                 .formatted(old.id(), entry.name(), old.node()));
@@ -306,7 +320,8 @@ record ProxmoxPlatform(
     List<String> clones =
         files.vms().stream().filter(other -> other.needs(vm)).map(ProxmoxVm::id).toList();
     Set<String> tags = vm.tags();
-    // Drop the tags given with --set. Compare case-insensitively, because Proxmox lowercases tags by default.
+    // Drop the tags given with --set. Compare case-insensitively, because Proxmox lowercases tags
+    // by default.
     ProxmoxVm.tagsIn(entry.settings().getOrDefault("tags", ""))
         .forEach(given -> tags.removeIf(given::equalsIgnoreCase));
     if (!clones.isEmpty()) {

@@ -54,17 +54,20 @@ record ProxmoxVm(
     return new ProxmoxVm(node, id, String.join("\n", description), options, text, changedAt);
   }
 
-  /** Combines a VM's id and UUID into its identifier for ownership tags. Neither is unique alone: ids are reused after deletion, and a restored backup keeps its UUID. */
+  /**
+   * Combines a VM's id and UUID into its identifier for ownership tags. Neither is unique alone:
+   * ids are reused after deletion, and a restored backup keeps its UUID.
+   */
   static String object(String id, String uuid) {
     return id + "/" + uuid;
   }
 
-  Optional<OwnershipTag> mark() {
+  Optional<TemplateOwnershipTag> mark() {
     return UUID_FIELD
         .matcher(option("smbios1"))
         .results()
         .findFirst()
-        .flatMap(uuid -> OwnershipTag.in(description, object(id, uuid.group(1))));
+        .flatMap(uuid -> TemplateOwnershipTag.in(description, object(id, uuid.group(1))));
   }
 
   /** Returns the option's value, or an empty string if it is not set. */

@@ -1,6 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ClientCodec;
+import io.sealift.client.ClientStateFileCodec;
 import io.sealift.client.follow.VmTemplatePlatform.Template;
 import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.view.DecisionSequenceNumber;
@@ -15,10 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Protects a host against rollback attacks, in which a site replays an old but validly signed release of an image. It remembers the newest release or rollback decision seen, and rejects older ones. Not thread-safe. */
+/**
+ * Protects a host against rollback attacks, in which a site replays an old but validly signed
+ * release of an image. It remembers the newest release or rollback decision seen, and rejects older
+ * ones. Not thread-safe.
+ */
 public final class RollbackGuard {
   private final StateFile<Saved> file;
-  private final FollowConfig entry;
+  private final ImageFollowConfig entry;
   private final boolean acceptsOlder;
   private final UserMessages notes;
   private Optional<Saved> saved;
@@ -36,7 +40,10 @@ public final class RollbackGuard {
       Optional<Integer> version,
       Optional<OverruledRange> dropped) {}
 
-  /** A range of release and rollback decisions that the user discarded with {@code --accept-older}. The range is saved so that a site cannot replay these decisions later. */
+  /**
+   * A range of release and rollback decisions that the user discarded with {@code --accept-older}.
+   * The range is saved so that a site cannot replay these decisions later.
+   */
   record OverruledRange(DecisionSequenceNumber after, DecisionSequenceNumber upTo) {
     boolean contains(DecisionSequenceNumber stamp) {
       return after.isBefore(stamp) && !upTo.isBefore(stamp);
@@ -49,15 +56,20 @@ public final class RollbackGuard {
    * @param acceptsOlder whether to accept the site's latest version even if it looks outdated
    *     ({@code --accept-older})
    */
-  public RollbackGuard(Path file, FollowConfig entry, boolean acceptsOlder, UserMessages notes) {
-    this.file = ClientCodec.file(file, Saved.class);
+  public RollbackGuard(
+      Path file, ImageFollowConfig entry, boolean acceptsOlder, UserMessages notes) {
+    this.file = ClientStateFileCodec.file(file, Saved.class);
     this.entry = entry;
     this.acceptsOlder = acceptsOlder;
     this.notes = notes;
     this.saved = this.file.readOrEmpty().filter(it -> it.image().equals(entry.image()));
   }
 
-  /** Returns whether to install the site's latest version; false if the site merely lags behind this host. First saves the newest release or rollback decision, so that the site cannot replay an older one after aborting the download. */
+  /**
+   * Returns whether to install the site's latest version; false if the site merely lags behind this
+   * host. First saves the newest release or rollback decision, so that the site cannot replay an
+   * older one after aborting the download.
+   */
   boolean admit(SiteImage latest, VersionWithdrawalHistory history, List<Template> present)
       throws IOException {
     // Fail if the state file needs a newer Sealift release. Ignoring the file would let a site roll
@@ -79,12 +91,12 @@ public final class RollbackGuard {
               .formatted(entry.image(), latest.image().version()));
     }
     save(new Saved(entry.image(), stamp, last, dropped()));
-    Optional<OwnershipTag> current =
+    Optional<TemplateOwnershipTag> current =
         present.stream()
             .filter(Template::isCurrent)
             .map(Template::mark)
-            .max(Comparator.comparing(OwnershipTag::version));
-    int own = current.map(OwnershipTag::version).or(() -> last).orElse(0);
+            .max(Comparator.comparing(TemplateOwnershipTag::version));
+    int own = current.map(TemplateOwnershipTag::version).or(() -> last).orElse(0);
     if (own <= latest.image().version() || history.hasTakenBack(own)) {
       return true;
     }
@@ -140,7 +152,10 @@ public final class RollbackGuard {
     return Stream.concat(saved.map(Saved::newest).stream(), marked).max(Comparator.naturalOrder());
   }
 
-  /** Returns the range of release and rollback decisions that {@code --accept-older} discards: those that this host has seen and that are newer than {@code accepted}. */
+  /**
+   * Returns the range of release and rollback decisions that {@code --accept-older} discards: those
+   * that this host has seen and that are newer than {@code accepted}.
+   */
   private Optional<OverruledRange> overrule(
       Optional<DecisionSequenceNumber> newest, DecisionSequenceNumber accepted) {
     return Stream.concat(newest.stream(), dropped().map(OverruledRange::upTo).stream())

@@ -9,7 +9,10 @@ import java.nio.file.Path;
  * @param place the location's name for messages, such as {@code the storage local-lvm}
  */
 public record SpaceCheck(String place, long neededBytes, long freeBytes, long totalBytes) {
-  /** The divisor for the default free-space reserve: one tenth of the storage, capped at {@link #MAX_USUAL_RESERVE}. */
+  /**
+   * The divisor for the default free-space reserve: one tenth of the storage, capped at {@link
+   * #MAX_USUAL_RESERVE}.
+   */
   private static final int USUAL_PARTS = 10;
 
   private static final long MAX_USUAL_RESERVE = 10L << 30;
@@ -32,11 +35,12 @@ public record SpaceCheck(String place, long neededBytes, long freeBytes, long to
    * Whether the template fits and leaves the required minimum of space free. A storage that reports
    * no size always counts as large enough.
    */
-  boolean suffices(FollowConfig entry) {
+  boolean suffices(ImageFollowConfig entry) {
     return totalBytes <= 0 || neededBytes <= freeBytes - reserve(entry);
   }
 
-  void require(FollowConfig entry, OwnershipTag mark) throws InsufficientSpaceException {
+  void require(ImageFollowConfig entry, TemplateOwnershipTag mark)
+      throws InsufficientSpaceException {
     if (!suffices(entry)) {
       throw new InsufficientSpaceException(
           "%s needs %s in %s, and %s must stay free, but only %s are free; make room, or lower --keep or --disk-reserve"
@@ -49,7 +53,7 @@ public record SpaceCheck(String place, long neededBytes, long freeBytes, long to
     }
   }
 
-  private long reserve(FollowConfig entry) {
+  private long reserve(ImageFollowConfig entry) {
     return entry.reserveBytes().orElse(Math.min(MAX_USUAL_RESERVE, totalBytes / USUAL_PARTS));
   }
 }

@@ -1,11 +1,11 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ClientCodec;
+import io.sealift.client.ClientStateFileCodec;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.ShellQuoting;
 import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.ClasspathResources;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.file.Resources;
 import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class SystemdFollowTimers {
    * @param variables the environment of its script; absent if 0.1.0 installed the timer
    */
   public record Saved(
-      FollowConfig entry, String directory, Optional<Map<String, String>> variables) {
+      ImageFollowConfig entry, String directory, Optional<Map<String, String>> variables) {
     /**
      * Returns only the systemd unit name. Omits the environment variables, because they can contain
      * an access key.
@@ -87,7 +87,7 @@ public final class SystemdFollowTimers {
     List<Saved> all = new ArrayList<>();
     for (Path file : Directories.list(SAVED)) {
       if (file.toString().endsWith(".json")) {
-        ClientCodec.file(file, Saved.class).read().ifPresent(all::add);
+        ClientStateFileCodec.file(file, Saved.class).read().ifPresent(all::add);
       }
     }
     return all;
@@ -119,17 +119,17 @@ public final class SystemdFollowTimers {
    * Whether a timer is installed under the id of {@code entry}. False for a user who cannot see the
    * timers.
    */
-  public static boolean has(FollowConfig entry) {
+  public static boolean has(ImageFollowConfig entry) {
     return Files.exists(SAVED.resolve(entry.id() + ".json"));
   }
 
   /** Whether a timer is installed with exactly the settings of {@code entry}. */
-  public static boolean repeats(FollowConfig entry) throws IOException {
+  public static boolean repeats(ImageFollowConfig entry) throws IOException {
     return all().stream().map(Saved::entry).anyMatch(entry::equals);
   }
 
   /** Returns the name of the entry's units, for {@code systemctl} and {@code journalctl}. */
-  public static String unit(FollowConfig entry) {
+  public static String unit(ImageFollowConfig entry) {
     return UNIT + entry.id();
   }
 
@@ -137,10 +137,11 @@ public final class SystemdFollowTimers {
    * Adds or replaces a timer.
    *
    * @param command the command line that the timer runs
-   * @param cluster the environment variables that select the cluster; not needed if {@code command} selects it
+   * @param cluster the environment variables that select the cluster; not needed if {@code command}
+   *     selects it
    */
   public static void install(
-      FollowConfig entry,
+      ImageFollowConfig entry,
       HostCommandRunner programs,
       List<String> command,
       Map<String, String> cluster)
@@ -157,7 +158,7 @@ public final class SystemdFollowTimers {
         command.stream().map(ShellQuoting::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
     Directories.createPrivate(SAVED);
     StateFile<Saved> description =
-        ClientCodec.file(SAVED.resolve(entry.id() + ".json"), Saved.class);
+        ClientStateFileCodec.file(SAVED.resolve(entry.id() + ".json"), Saved.class);
     // This read throws if the file needs a newer Sealift release, so such a timer is never
     // overwritten.
     var unused = description.readUnlessDamaged();
@@ -165,7 +166,8 @@ public final class SystemdFollowTimers {
     description.write(new Saved(entry, programs.directory().toString(), Optional.of(variables)));
     for (String kind : List.of(".service", ".timer")) {
       AtomicFile.writePublic(
-          UNITS.resolve(UNIT + kind), Resources.text(SystemdFollowTimers.class, UNIT + kind));
+          UNITS.resolve(UNIT + kind),
+          ClasspathResources.text(SystemdFollowTimers.class, UNIT + kind));
     }
     Directories.create(limitsOf(entry).resolveSibling(""));
     AtomicFile.writePublic(limitsOf(entry), limits(entry, programs));
@@ -174,7 +176,7 @@ public final class SystemdFollowTimers {
   }
 
   /** Runs a timer's systemd service immediately, to test that it works in systemd's environment. */
-  public static void runNow(FollowConfig entry, HostCommandRunner programs)
+  public static void runNow(ImageFollowConfig entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     programs.run("systemctl", "start", unit(entry) + ".service");
   }
@@ -190,7 +192,7 @@ public final class SystemdFollowTimers {
     }
   }
 
-  private static Path limitsOf(FollowConfig entry) {
+  private static Path limitsOf(ImageFollowConfig entry) {
     return UNITS.resolve(unit(entry) + ".service.d").resolve("50-sealift-limits.conf");
   }
 
@@ -198,13 +200,13 @@ public final class SystemdFollowTimers {
    * Returns the systemd hardening directives for the entry's platform, which add to those of the
    * shared unit.
    */
-  private static String limits(FollowConfig entry, HostCommandRunner programs) {
-    if (entry.kind().equals(FollowConfig.RUN)) {
+  private static String limits(ImageFollowConfig entry, HostCommandRunner programs) {
+    if (entry.kind().equals(ImageFollowConfig.RUN)) {
       return "# Written by 'sealift image follow'. Sealift cannot know what the program needs, so"
           + " it sets no further limits.\n";
     }
     if (entry.kind().equals("proxmox")) {
-      return Resources.text(SystemdFollowTimers.class, "limits-proxmox.conf");
+      return ClasspathResources.text(SystemdFollowTimers.class, "limits-proxmox.conf");
     }
     Map<String, String> environment = programs.environment();
     String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
@@ -215,7 +217,7 @@ public final class SystemdFollowTimers {
             home + "/.cache",
             environment.getOrDefault("XDG_CONFIG_HOME", ""),
             environment.getOrDefault("XDG_CACHE_HOME", ""));
-    return Resources.text(SystemdFollowTimers.class, "limits-client.conf")
+    return ClasspathResources.text(SystemdFollowTimers.class, "limits-client.conf")
         + writable
             .filter(path -> path.startsWith("/"))
             .map(
@@ -226,7 +228,7 @@ public final class SystemdFollowTimers {
   }
 
   /** Disables a timer, stops its service if it is running, and deletes its files. */
-  public static void remove(FollowConfig entry, HostCommandRunner programs)
+  public static void remove(ImageFollowConfig entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     programs.run("systemctl", "disable", "--now", unit(entry) + ".timer");
     programs.run("systemctl", "stop", unit(entry) + ".service");

@@ -28,9 +28,9 @@ import java.util.function.Predicate;
  * thread-safe.
  */
 public final class TemplateReconciler {
-  private final FollowConfig entry;
+  private final ImageFollowConfig entry;
   private final VmTemplatePlatform platform;
-  private final FollowDiskCache cache;
+  private final TemplateDiskCache cache;
   private final UserMessages notes;
   private Optional<Integer> version;
   private boolean wasRefused;
@@ -61,7 +61,7 @@ public final class TemplateReconciler {
    * @param notes gets a line for each change
    */
   public TemplateReconciler(
-      FollowDiskCache cache,
+      TemplateDiskCache cache,
       VmTemplatePlatform platform,
       Optional<Integer> version,
       UserMessages notes) {
@@ -113,7 +113,8 @@ public final class TemplateReconciler {
     latest.notice().ifPresent(notes);
     ImageJson image = latest.image();
     requireTrusted(image);
-    OwnershipTag mark = entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
+    TemplateOwnershipTag mark =
+        entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
     mark.requireReadable();
     if (present.stream().map(Template::mark).noneMatch(mark::isSameAs)) {
       List<Template> unnamed = present.stream().filter(template -> !template.isCurrent()).toList();
@@ -178,7 +179,7 @@ public final class TemplateReconciler {
   }
 
   private List<Template> add(
-      OwnershipTag mark, ImageJson image, ImageSource source, TemplatePruner pruning)
+      TemplateOwnershipTag mark, ImageJson image, ImageSource source, TemplatePruner pruning)
       throws IOException, InterruptedException, CommandFailure {
     if (image.disks().size() > 1 && !platform.takesSeveralDisks()) {
       throw CommandFailure.refused(
@@ -195,7 +196,8 @@ public final class TemplateReconciler {
       try {
         writing.requireRoom();
       } catch (InsufficientSpaceException e) {
-        // Space is short, so delete old templates now. Normally they are deleted after the import, so that a failed import changes nothing.
+        // Space is short, so delete old templates now. Normally they are deleted after the import,
+        // so that a failed import changes nothing.
         pruning.run();
         writing.requireRoom();
       }
@@ -213,7 +215,10 @@ public final class TemplateReconciler {
     return completeTemplates();
   }
 
-  /** Downloads a template's disks while holding a per-user lock. The lock covers both the free-space check and the writes, so that concurrent {@code image follow} runs cannot claim the same space. */
+  /**
+   * Downloads a template's disks while holding a per-user lock. The lock covers both the free-space
+   * check and the writes, so that concurrent {@code image follow} runs cannot claim the same space.
+   */
   private final class LockedDiskWriter implements VmTemplatePlatform.DiskFiles, AutoCloseable {
     private final TemplateSpec template;
     private final VmTemplatePlatform.DiskFiles export;
@@ -263,7 +268,8 @@ public final class TemplateReconciler {
   /**
    * Removes templates that are replaced, withdrawn, or beyond the number to keep.
    *
-   * @param hasLatest whether the latest version already has an up-to-date template; if false, its outdated templates are kept
+   * @param hasLatest whether the latest version already has an up-to-date template; if false, its
+   *     outdated templates are kept
    */
   private void removeUnwanted(
       List<Template> others, int latest, VersionWithdrawalHistory history, boolean hasLatest)

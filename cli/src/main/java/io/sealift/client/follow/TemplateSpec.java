@@ -10,7 +10,8 @@ import java.util.Locale;
  *
  * @param disks the system disk first
  */
-public record TemplateSpec(OwnershipTag mark, Build build, List<TemplateSpec.DiskSize> disks) {
+public record TemplateSpec(
+    TemplateOwnershipTag mark, Build build, List<TemplateSpec.DiskSize> disks) {
   /**
    * The sizes of one disk, in bytes.
    *

@@ -12,14 +12,14 @@ import java.util.Optional;
  */
 public interface VmTemplatePlatform {
   /**
-   * A template or image on the platform that Sealift has created for a {@link FollowConfig}.
-   * Sealift knows it by its {@link OwnershipTag}.
+   * A template or image on the platform that Sealift has created for a {@link ImageFollowConfig}.
+   * Sealift knows it by its {@link TemplateOwnershipTag}.
    *
    * @param id the platform's name for it
    * @param isComplete false if its import has not ended
    * @param isCurrent whether it has the configured template name, from which users create VMs
    */
-  record Template(String id, OwnershipTag mark, boolean isComplete, boolean isCurrent) {}
+  record Template(String id, TemplateOwnershipTag mark, boolean isComplete, boolean isCurrent) {}
 
   /** Writes the disks of a new template into the cache. */
   @FunctionalInterface
@@ -32,11 +32,14 @@ public interface VmTemplatePlatform {
     List<Path> write() throws IOException, InterruptedException, CommandFailure;
   }
 
-  /** Validates the {@code image follow} settings against the platform, without changing anything. Otherwise, invalid settings would go unnoticed until the next version arrives. */
+  /**
+   * Validates the {@code image follow} settings against the platform, without changing anything.
+   * Otherwise, invalid settings would go unnoticed until the next version arrives.
+   */
   default void check() throws IOException, InterruptedException, CommandFailure {}
 
   /**
-   * Returns the templates that Sealift has created for this {@link FollowConfig}, and changes
+   * Returns the templates that Sealift has created for this {@link ImageFollowConfig}, and changes
    * nothing.
    *
    * @throws CommandFailure with {@code REFUSED} if a foreign template uses the configured template
@@ -78,7 +81,10 @@ public interface VmTemplatePlatform {
    */
   void makeCurrent(Template wanted, List<Template> others) throws IOException, InterruptedException;
 
-  /** Returns the reason why an old template must be kept, or empty if it may be removed. Checking first keeps failed removals out of the platform's log. */
+  /**
+   * Returns the reason why an old template must be kept, or empty if it may be removed. Checking
+   * first keeps failed removals out of the platform's log.
+   */
   default Optional<String> reasonToKeep(Template template)
       throws IOException, InterruptedException {
     return Optional.empty();

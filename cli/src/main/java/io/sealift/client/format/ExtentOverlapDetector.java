@@ -4,7 +4,10 @@ import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
 import java.util.BitSet;
 
-/** Detects overlapping extents in image formats that allocate in units of 1 MiB. Overlaps indicate a corrupt file or a decompression bomb. Uses at most 16 MiB of memory. Not thread-safe. */
+/**
+ * Detects overlapping extents in image formats that allocate in units of 1 MiB. Overlaps indicate a
+ * corrupt file or a decompression bomb. Uses at most 16 MiB of memory. Not thread-safe.
+ */
 final class ExtentOverlapDetector {
   static final int MEBIBYTE = 1 << 20;
 
@@ -13,7 +16,10 @@ final class ExtentOverlapDetector {
 
   private final BitSet used = new BitSet();
 
-  /** Marks a byte range of the file as used. Throws if the range is not aligned to 1 MiB, or overlaps a used range. */
+  /**
+   * Marks a byte range of the file as used. Throws if the range is not aligned to 1 MiB, or
+   * overlaps a used range.
+   */
   void claim(long offset, long length) throws ImageRefusedException {
     refuseIf(
         offset < 0 || offset > MAX_OFFSET || offset % MEBIBYTE != 0,

@@ -137,7 +137,10 @@ public enum FileKind {
     return kind.command.formatted(quoted(name), quoted(kind.output(name)));
   }
 
-  /** Derives the extracted file's name by replacing the extension with this type's suffix. The result always differs from {@code file}. */
+  /**
+   * Derives the extracted file's name by replacing the extension with this type's suffix. The
+   * result always differs from {@code file}.
+   */
   private String output(String file) {
     int dot = file.lastIndexOf('.');
     String stem = dot > file.lastIndexOf('/') + 1 ? file.substring(0, dot) : file;

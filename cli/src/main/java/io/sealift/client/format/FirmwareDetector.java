@@ -12,7 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32;
 
-/** Detects from partition tables and boot sectors whether an image needs BIOS or UEFI. Reports nothing when in doubt, because a wrong guess could make the coordinator refuse the import. See the UEFI specification, chapter 5. */
+/**
+ * Detects from partition tables and boot sectors whether an image needs BIOS or UEFI. Reports
+ * nothing when in doubt, because a wrong guess could make the coordinator refuse the import. See
+ * the UEFI specification, chapter 5.
+ */
 public final class FirmwareDetector {
   private static final int SECTOR_BYTES = 512;
   private static final int CODE_BYTES = 440;
@@ -48,7 +52,10 @@ public final class FirmwareDetector {
   /** The GPT partition type "BIOS boot", 21686148-6449-6E6F-744E-656564454649. */
   private static final String GPT_BIOS_BOOT = "4861682149646f6e744e656564454649";
 
-  /** Classifies a disk's partition table by whether UEFI can boot it. ESP stands for EFI system partition. */
+  /**
+   * Classifies a disk's partition table by whether UEFI can boot it. ESP stands for EFI system
+   * partition.
+   */
   private enum PartitionLayout {
     NONE,
     WITHOUT_ESP,
@@ -63,7 +70,10 @@ public final class FirmwareDetector {
 
   private FirmwareDetector() {}
 
-  /** Returns the firmware, BIOS or UEFI, that these disks require. Empty if both work, or the partition layout is not recognized.
+  /**
+   * Returns the firmware, BIOS or UEFI, that these disks require. Empty if both work, or the
+   * partition layout is not recognized.
+   *
    * @param disks raw disks; the first is the system disk
    */
   public static Optional<Firmware> onlyFirmware(List<? extends FileDisk.SparseFile> disks)

@@ -55,7 +55,9 @@ public record ImageInspector(boolean allowsTruncated) {
     }
   }
 
-  /** Detects the file's type from its magic number. Empty if the file looks like a raw disk.
+  /**
+   * Detects the file's type from its magic number. Empty if the file looks like a raw disk.
+   *
    * @throws ImageRefusedException if the file becomes shorter while it is read
    */
   public Optional<FileKind> detectKind(DiskFileRange source)
@@ -73,7 +75,7 @@ public record ImageInspector(boolean allowsTruncated) {
     if (declared != ImageFormat.RAW) {
       requireMark(declared, FileKind.of(file));
     } else if (!allowsTruncated) {
-      long needed = PartitionTable.diskBytes(file);
+      long needed = PartitionTableReader.diskBytes(file);
       refuseIf(
           needed > file.size(),
           "the disk has %d bytes, but its partition table needs %d; get the whole file, or use"
@@ -86,7 +88,9 @@ public record ImageInspector(boolean allowsTruncated) {
     return sizeBytes;
   }
 
-  /** Validates the file's headers and tables as {@code format}, and returns the virtual disk's size. */
+  /**
+   * Validates the file's headers and tables as {@code format}, and returns the virtual disk's size.
+   */
   private static long checkedSize(BoundedImageReader file, ImageFormat format)
       throws IOException, ImageRefusedException {
     try {
@@ -114,7 +118,10 @@ public record ImageInspector(boolean allowsTruncated) {
         "the disk's size must be 1 byte to 32 TiB");
   }
 
-  /** Inspects a raw disk that is not a local file, such as an NBD export. Returns the detected file type if the content does not look raw.
+  /**
+   * Inspects a raw disk that is not a local file, such as an NBD export. Returns the detected file
+   * type if the content does not look raw.
+   *
    * @throws ImageRefusedException if the disk is empty, too large or truncated
    */
   public Optional<FileKind> inspectRaw(FileDisk.SparseFile disk)

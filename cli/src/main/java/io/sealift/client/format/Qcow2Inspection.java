@@ -51,11 +51,11 @@ final class Qcow2Inspection {
   private final int l1Entries;
   private final long l1Offset;
   private final int l2EntryBytes;
-  private final ReferencedBytesCounter named;
+  private final DiskImageBombGuard named;
 
   Qcow2Inspection(BoundedImageReader file) throws IOException, ImageRefusedException {
     this.file = file;
-    this.named = new ReferencedBytesCounter(file.size());
+    this.named = new DiskImageBombGuard(file.size());
     ByteBuffer head = file.read(0, (int) Math.min(file.size(), 112), ByteOrder.BIG_ENDIAN);
     refuseIf(head.limit() < V2_HEADER_BYTES, "the header is cut off");
     int version = head.getInt(4);

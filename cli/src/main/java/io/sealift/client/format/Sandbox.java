@@ -41,9 +41,9 @@ final class Sandbox implements AutoCloseable {
 
   private final List<String> sandbox;
   private final String input;
-  private final Optional<NbdInputServer> served;
+  private final Optional<SandboxInputNbdServer> served;
 
-  private Sandbox(List<String> sandbox, String input, Optional<NbdInputServer> served) {
+  private Sandbox(List<String> sandbox, String input, Optional<SandboxInputNbdServer> served) {
     this.sandbox = sandbox;
     this.input = input;
     this.served = served;
@@ -64,7 +64,7 @@ final class Sandbox implements AutoCloseable {
       }
     }
     // Serve the file over NBD. An inherited descriptor could be reopened for writing through /proc.
-    NbdInputServer served = NbdInputServer.start(input);
+    SandboxInputNbdServer served = SandboxInputNbdServer.start(input);
     return new Sandbox(sandbox(served.socket()), INPUT, Optional.of(served));
   }
 
@@ -74,7 +74,7 @@ final class Sandbox implements AutoCloseable {
     if (name.isPresent()) {
       return new Sandbox(List.of(), name.get().toString(), Optional.empty());
     }
-    NbdInputServer served = NbdInputServer.start(input);
+    SandboxInputNbdServer served = SandboxInputNbdServer.start(input);
     return new Sandbox(List.of(), served.socket().toString(), Optional.of(served));
   }
 
@@ -122,7 +122,9 @@ final class Sandbox implements AutoCloseable {
     return served.isPresent();
   }
 
-  /** Starts the program. The caller must read its standard error and terminate the process.
+  /**
+   * Starts the program. The caller must read its standard error and terminate the process.
+   *
    * @param command the program's absolute path, followed by its arguments
    * @param output the file for standard output, which is truncated first
    */

@@ -40,7 +40,8 @@ final class VhdInspection {
         type != FIXED && type != DYNAMIC,
         "only fixed and dynamic disks can be imported, not differencing disks");
     refuseIf(sizeBytes < 1 || sizeBytes % SECTOR_BYTES != 0, "the disk's size is wrong");
-    // Only a dynamic VHD may start with a copy of its footer. Refuse a mismatch, because other programs would read the file differently.
+    // Only a dynamic VHD may start with a copy of its footer. Refuse a mismatch, because other
+    // programs would read the file differently.
     refuseIf((type == DYNAMIC) != isDynamic(file), "its footer and the start of the file differ");
     if (type == FIXED) {
       refuseIf(file.size() - FOOTER_BYTES < sizeBytes, "the file is shorter than the disk");
@@ -97,7 +98,7 @@ final class VhdInspection {
     long perRead = BoundedImageReader.MAX_READ / 4;
     long bitmapBytes =
         (blockBytes / SECTOR_BYTES / 8 + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
-    ReferencedBytesCounter named = new ReferencedBytesCounter(file.size());
+    DiskImageBombGuard named = new DiskImageBombGuard(file.size());
     for (long first = 0; first < entries; first += perRead) {
       int count = (int) Math.min(perRead, entries - first);
       ByteBuffer table = file.read(offset + first * 4, count * 4, ByteOrder.BIG_ENDIAN);

@@ -40,11 +40,11 @@ final class VmdkInspection {
   private final long capacity;
   private final long grain;
   private final boolean compressed;
-  private final ReferencedBytesCounter named;
+  private final DiskImageBombGuard named;
 
   VmdkInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
     this.file = file;
-    this.named = new ReferencedBytesCounter(file.size());
+    this.named = new DiskImageBombGuard(file.size());
     refuseIf(
         file.has(0, VMFS_SPARSE) || file.has(0, SE_SPARSE),
         "it is an ESXi snapshot, which contains only changes to another disk; join them with"

@@ -43,7 +43,10 @@ public sealed interface DiskInput {
     }
   }
 
-  /** Returns the file name without its directory. Empty for standard input, and for a URL that ends with a slash. */
+  /**
+   * Returns the file name without its directory. Empty for standard input, and for a URL that ends
+   * with a slash.
+   */
   Optional<String> fileName();
 
   /**

@@ -26,7 +26,10 @@ import java.util.Optional;
 public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsTruncated) {
   private static final String AS_RAW = "--format raw if its bytes are the disk";
 
-  /** Returns the resolver for a data disk. It ignores {@code --format} if the file is an OVA or its extension matches its content, because that option usually refers to the system disk. */
+  /**
+   * Returns the resolver for a data disk. It ignores {@code --format} if the file is an OVA or its
+   * extension matches its content, because that option usually refers to the system disk.
+   */
   ImportFormatResolver ofDataDisk(String shown, Optional<FileKind> kind) {
     Optional<ImageFormat> named = ImageFormat.ofFileName(Compression.unpackedName(shown));
     boolean agrees =
@@ -37,7 +40,10 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
         : this;
   }
 
-  /** Returns the compression format of the file named {@code shown}, if it must be decompressed. For standard input, the format is detected from the content alone. */
+  /**
+   * Returns the compression format of the file named {@code shown}, if it must be decompressed. For
+   * standard input, the format is detected from the content alone.
+   */
   Optional<Compression> compression(String shown, Optional<FileKind> kind) throws CommandFailure {
     Optional<Compression> content = kind.flatMap(Compression::of);
     Optional<Compression> named = Compression.ofFileName(shown);

@@ -56,7 +56,9 @@ public final class ImportWorkspace implements AutoCloseable {
     this.notes = notes;
   }
 
-  /** Reads bytes into an array, and returns the number of bytes read, or 0 at the end of the input. */
+  /**
+   * Reads bytes into an array, and returns the number of bytes read, or 0 at the end of the input.
+   */
   @FunctionalInterface
   interface ChunkReader {
     int next(byte[] into) throws IOException, ImageRefusedException;
@@ -70,7 +72,10 @@ public final class ImportWorkspace implements AutoCloseable {
     display.note(() -> notes.warn(TextSanitizer.of(text)));
   }
 
-  /** Opens the file ranges as one stream. Reading it reports progress, labelled with {@code name} and {@code state}. */
+  /**
+   * Opens the file ranges as one stream. Reading it reports progress, labelled with {@code name}
+   * and {@code state}.
+   */
   InputStream read(List<DiskFileRange> parts, String name, String state) {
     long total = ConcatenatedInputStream.sizeBytes(parts);
     return new ConcatenatedInputStream(
@@ -147,7 +152,10 @@ public final class ImportWorkspace implements AutoCloseable {
     return new DiskFileRange(path, 0, size);
   }
 
-  /** Converts the image to a raw file and returns its path. Returns the original file if no conversion or padding is needed.
+  /**
+   * Converts the image to a raw file and returns its path. Returns the original file if no
+   * conversion or padding is needed.
+   *
    * @param sizeBytes the size to pad the disk to with zeros; at least the disk's own size
    */
   Path raw(InspectedImage image, String name, long sizeBytes)

@@ -75,7 +75,10 @@ final class OvaArchive {
     }
   }
 
-  /** Strips the top-level folder that all entry names share, as in an archive created by {@code tar cf vm.ova vm/}. */
+  /**
+   * Strips the top-level folder that all entry names share, as in an archive created by {@code tar
+   * cf vm.ova vm/}.
+   */
   private static Map<String, DiskFileRange> withoutFolder(Map<String, DiskFileRange> all) {
     String folder =
         all.keySet().stream()
@@ -189,7 +192,10 @@ final class OvaArchive {
     return names;
   }
 
-  /** Returns the archive entries that store the named file: the file itself, or its chunks. Empty if the file is missing. */
+  /**
+   * Returns the archive entries that store the named file: the file itself, or its chunks. Empty if
+   * the file is missing.
+   */
   private List<String> stored(String name) {
     return files.containsKey(name)
         ? List.of(name)

@@ -160,7 +160,9 @@ final class OvfDescription {
         .findFirst();
   }
 
-  /** Returns true if the OVF declares a Windows guest, false for a Linux guest, and otherwise empty. */
+  /**
+   * Returns true if the OVF declares a Windows guest, false for a Linux guest, and otherwise empty.
+   */
   Optional<Boolean> isWindows() {
     return Stream.concat(
             named("OperatingSystemSection").flatMap(system -> system.attribute("osType").stream()),

@@ -28,7 +28,10 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 final class TarIndex {
   private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
 
-  /** The maximum size of one entry's headers. It bounds the memory that Commons Compress uses to parse them. */
+  /**
+   * The maximum size of one entry's headers. It bounds the memory that Commons Compress uses to
+   * parse them.
+   */
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final int MAX_FILES = 2_000;

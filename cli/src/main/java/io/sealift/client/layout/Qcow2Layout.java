@@ -36,7 +36,8 @@ public final class Qcow2Layout implements ExportFileLayout {
 
   private final long diskBytes;
 
-  // Parallel arrays with one element per L2 table: its index in the L1 table, its used entries, and the number of data clusters that precede it.
+  // Parallel arrays with one element per L2 table: its index in the L1 table, its used entries, and
+  // the number of data clusters that precede it.
   private final int[] tableIndexes;
   private final List<BitSet> tables;
   private final int[] clustersBefore;

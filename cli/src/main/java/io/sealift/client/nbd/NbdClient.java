@@ -128,7 +128,10 @@ public final class NbdClient {
         : "";
   }
 
-  /** Passes the ranges that may hold data to {@code data}, starting at {@code position}. Skips a range only if the server reports that it reads as zeros.
+  /**
+   * Passes the ranges that may hold data to {@code data}, starting at {@code position}. Skips a
+   * range only if the server reports that it reads as zeros.
+   *
    * @return the end of the examined part, which is after the position
    */
   public long findData(long position, RangeConsumer data) throws IOException {

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves one NBD client. One thread reads requests, and worker threads reply in any order, using buffers from a shared pool. If the pool is exhausted, one worker continues with a small private buffer, so clients never block each other. Any thread may close the connection. */
+/**
+ * Serves one NBD client. One thread reads requests, and worker threads reply in any order, using
+ * buffers from a shared pool. If the pool is exhausted, one worker continues with a small private
+ * buffer, so clients never block each other. Any thread may close the connection.
+ */
 final class NbdConnection {
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdConnection.class);
 
@@ -115,7 +119,10 @@ final class NbdConnection {
     }
   }
 
-  /** Returns the next queued request, or retires the calling worker and returns null. This is atomic, so that no request is left waiting for an exiting worker. */
+  /**
+   * Returns the next queued request, or retires the calling worker and returns null. This is
+   * atomic, so that no request is left waiting for an exiting worker.
+   */
   private synchronized @Nullable NbdRequest nextOrRetire() {
     if (waiting.isEmpty()) {
       retire();

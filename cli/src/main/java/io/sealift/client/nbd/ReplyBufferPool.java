@@ -19,7 +19,10 @@ final class ReplyBufferPool {
   private final Deque<Buffer> free = new ArrayDeque<>();
   private int taken;
 
-  /** The reply buffer of one NBD request. A reply larger than the buffer is sent in pieces. Not thread-safe. */
+  /**
+   * The reply buffer of one NBD request. A reply larger than the buffer is sent in pieces. Not
+   * thread-safe.
+   */
   static final class Buffer {
     private static final int HEADER_BYTES = 32;
     final byte[] data;

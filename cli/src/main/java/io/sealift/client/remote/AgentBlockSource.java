@@ -5,9 +5,9 @@ import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.client.transfer.AgentBusyException;
 import io.sealift.client.transfer.AgentClient;
+import io.sealift.client.transfer.AgentTransferPermit;
 import io.sealift.client.transfer.BlockReadSession;
 import io.sealift.client.transfer.CorruptDataException;
-import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * another agent or snapshot when needed. Safe for use by many threads.
  */
 final class AgentBlockSource implements BlockSource, AutoCloseable {
-  /** The number of failed attempts tolerated before warning the user. An expired ticket or an agent restart normally causes a few. */
+  /**
+   * The number of failed attempts tolerated before warning the user. An expired ticket or an agent
+   * restart normally causes a few.
+   */
   private static final int SILENT_TRIES = 3;
 
   /**
@@ -38,7 +41,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
   private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private record AgentSession(
-      AgentClient agent, TransferOffer.OfferedDisk disk, BlockReadSession session) {}
+      AgentClient agent, AgentTransferPermit.OfferedDisk disk, BlockReadSession session) {}
 
   private final ImageReadLease image;
   private final int number;
@@ -173,12 +176,12 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
   }
 
   private AgentSession connect(DownloadJson answer) throws IOException, InterruptedException {
-    TransferOffer offer = image.offers().offer(answer);
+    AgentTransferPermit offer = image.offers().offer(answer);
     AgentClient agent = new AgentClient(offer);
-    TransferOffer.OfferedDisk offered = offer.disks().get(number);
+    AgentTransferPermit.OfferedDisk offered = offer.disks().get(number);
     try {
       return new AgentSession(
-          agent, offered, agent.read(offered, TransferOffer.transferOf(answer.transfer())));
+          agent, offered, agent.read(offered, AgentTransferPermit.transferOf(answer.transfer())));
     } catch (IOException e) {
       throw new IOException(
           "cannot use the agent at %s: %s".formatted(answer.endpoint(), e.getMessage()), e);

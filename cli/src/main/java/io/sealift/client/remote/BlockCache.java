@@ -1,6 +1,6 @@
 package io.sealift.client.remote;
 
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -105,8 +105,11 @@ final class BlockCache {
     return find(disk, block).filter(entry -> entry.wasRead).isPresent();
   }
 
-  /** Fills a placeholder entry with a downloaded block, copying it into an array of {@code size} bytes. */
-  void fill(Entry entry, int size, CheckedBlock block) {
+  /**
+   * Fills a placeholder entry with a downloaded block, copying it into an array of {@code size}
+   * bytes.
+   */
+  void fill(Entry entry, int size, VerifiedBlockBuffer block) {
     byte[] plain = makeRoom(size);
     System.arraycopy(block.plain(), 0, plain, 0, block.length());
     synchronized (this) {

@@ -20,9 +20,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Caches, for a short time, the permission to read one image and the address of the agent that serves it. Every read checks the lease, even on a block cache hit. State changes are reported to the user. Thread-safe. */
+/**
+ * Caches, for a short time, the permission to read one image and the address of the agent that
+ * serves it. Every read checks the lease, even on a block cache hit. State changes are reported to
+ * the user. Thread-safe.
+ */
 final class ImageReadLease {
-  /** How long a successful permission check is cached. Chosen so that reads stop within 10 seconds of a revocation. */
+  /**
+   * How long a successful permission check is cached. Chosen so that reads stop within 10 seconds
+   * of a revocation.
+   */
   private static final Duration GRANTED = Duration.ofSeconds(5);
 
   private static final Duration REFUSED = Duration.ofSeconds(2);

@@ -21,12 +21,19 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Provides random access to a disk stored in a region. Holes are read without a network request, and concurrent reads of one block share a request. Thread-safe.
- * <p>A read waits during an outage, without a limit. It fails with {@code TICKET_REFUSED} after access was revoked, with {@code SOURCE_CORRUPT} at a damaged block, and with {@code CANCELLED}
- * at an interrupt.
+/**
+ * Provides random access to a disk stored in a region. Holes are read without a network request,
+ * and concurrent reads of one block share a request. Thread-safe.
+ *
+ * <p>A read waits during an outage, without a limit. It fails with {@code TICKET_REFUSED} after
+ * access was revoked, with {@code SOURCE_CORRUPT} at a damaged block, and with {@code CANCELLED} at
+ * an interrupt.
  */
 public final class RemoteDisk implements FileDisk.SparseFile {
-  /** The maximum number of parallel fetches per disk. It is below the agent's limit per access key, so that one stalled host cannot use up that limit. */
+  /**
+   * The maximum number of parallel fetches per disk. It is below the agent's limit per access key,
+   * so that one stalled host cannot use up that limit.
+   */
   private static final int CONNECTIONS = 4;
 
   /** The maximum number of read-ahead requests for a sequential reader. */
@@ -126,7 +133,10 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     }
   }
 
-  /** Waits up to one second for a block to be fetched, and returns the error if the fetch failed. The short timeout lets the caller recheck its read permission. */
+  /**
+   * Waits up to one second for a block to be fetched, and returns the error if the fetch failed.
+   * The short timeout lets the caller recheck its read permission.
+   */
   private static Optional<IOException> await(BlockCache.Entry entry) throws InterruptedException {
     try {
       return entry.ended().get(1, TimeUnit.SECONDS);
@@ -180,7 +190,10 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     return count;
   }
 
-  /** Requests the uncached blocks in the range {@code [first, first + count)}, stopping at the end of the segment. Returns the cache entry of the first requested block. */
+  /**
+   * Requests the uncached blocks in the range {@code [first, first + count)}, stopping at the end
+   * of the segment. Returns the cache entry of the first requested block.
+   */
   private BlockCache.Entry request(int first, int count, int aheadBytes) {
     int segment = (int) ((long) first * blockBytes / geometry.segmentSizeBytes());
     int start = (int) geometry.firstBlock(segment);

@@ -82,9 +82,12 @@ public final class RemoteImagePool implements AutoCloseable {
   private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
   private final BackgroundScheduler sweep = new BackgroundScheduler("idle-images");
 
-  /** Creates a pool that opens images on demand.
+  /**
+   * Creates a pool that opens images on demand.
+   *
    * @param chosen selects the images to offer; rejected images are reported as not found
-   * @param notes receives a message when reads stall, fail or switch to another region; may be called on any thread
+   * @param notes receives a message when reads stall, fail or switch to another region; may be
+   *     called on any thread
    */
   public RemoteImagePool(
       SiteRequestRouter sites, String region, Predicate<ImageJson> chosen, UserMessages notes) {
@@ -172,7 +175,8 @@ public final class RemoteImagePool implements AutoCloseable {
             .orElseThrow(this::unknown);
     int disks = description.disks().size();
     if (disks == 0) {
-      // An image whose copy has failed lists no disks, but may still be readable from the source region. Request a download to learn the number of disks.
+      // An image whose copy has failed lists no disks, but may still be readable from the source
+      // region. Request a download to learn the number of disks.
       disks =
           ask(site -> site.offer(id), () -> ImageReadLease.askOffice(sites, description))
               .orElseThrow(this::unknown)

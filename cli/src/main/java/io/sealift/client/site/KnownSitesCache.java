@@ -1,8 +1,8 @@
 package io.sealift.client.site;
 
 import io.sealift.client.ApiClient;
-import io.sealift.client.ClientCodec;
 import io.sealift.client.ClientSettings;
+import io.sealift.client.ClientStateFileCodec;
 import io.sealift.client.SavedContexts;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
@@ -76,11 +76,14 @@ public final class KnownSitesCache {
   }
 
   private static Optional<CachedSites> read(Path file) {
-    return ClientCodec.file(file, CachedSites.class).readOrEmpty();
+    return ClientStateFileCodec.file(file, CachedSites.class).readOrEmpty();
   }
 
-  /** Deletes the cache file of a saved login.
- * @param context the login's {@code SEALIFT_*} variables */
+  /**
+   * Deletes the cache file of a saved login.
+   *
+   * @param context the login's {@code SEALIFT_*} variables
+   */
   public static void delete(Map<String, String> environment, Map<String, String> context)
       throws IOException {
     Optional<Path> file =
@@ -116,7 +119,7 @@ public final class KnownSitesCache {
   /** Throws if the cache file exists but needs a newer release of Sealift. */
   void requireUsable() throws IOException {
     if (file.isPresent()) {
-      var unused = ClientCodec.file(file.get(), CachedSites.class).readUnlessDamaged();
+      var unused = ClientStateFileCodec.file(file.get(), CachedSites.class).readUnlessDamaged();
     }
   }
 
@@ -145,7 +148,7 @@ public final class KnownSitesCache {
     try {
       if (file.isPresent()) {
         Directories.createPrivate(Directories.of(file.get()));
-        ClientCodec.file(file.get(), CachedSites.class).update(merged);
+        ClientStateFileCodec.file(file.get(), CachedSites.class).update(merged);
         isWritten = true;
       }
     } catch (IOException e) {
@@ -180,7 +183,10 @@ public final class KnownSitesCache {
     }
   }
 
-  /** Merges a coordinator's site list into the cache. Agents of removed regions are kept, so that VMs there can still start. Old signing keys are kept for sites that have not caught up yet. */
+  /**
+   * Merges a coordinator's site list into the cache. Agents of removed regions are kept, so that
+   * VMs there can still start. Old signing keys are kept for sites that have not caught up yet.
+   */
   static CachedSites merge(Optional<CachedSites> old, SitesJson answer) {
     Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
     for (SavedSite site : old.map(CachedSites::sites).orElse(List.of())) {

@@ -18,7 +18,10 @@ public final class LocalRegionFinder {
 
   private LocalRegionFinder() {}
 
-  /** Picks the local region: the only element of {@code usable} if there is just one, otherwise the region of the agent on this machine. */
+  /**
+   * Picks the local region: the only element of {@code usable} if there is just one, otherwise the
+   * region of the agent on this machine.
+   */
   public static Optional<String> among(List<String> usable, ApiClient client) {
     if (usable.size() == 1) {
       return Optional.of(usable.get(0));

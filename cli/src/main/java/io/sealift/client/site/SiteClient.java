@@ -12,7 +12,7 @@ import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
@@ -26,7 +26,7 @@ import io.sealift.protocol.view.HostApi.OfflineStatus;
 import io.sealift.protocol.view.HostApi.SiteImages;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public final class SiteClient {
   private final SavedSite saved;
   private final AccountId account;
   private final AccessKey key;
-  private final Proxies proxies;
+  private final ProxySettings proxies;
   private final UserMessages notes;
   private final AtomicBoolean isAlone = new AtomicBoolean();
   private volatile Optional<SiteConnection> connection = Optional.empty();
@@ -52,7 +52,11 @@ public final class SiteClient {
   private record Reply<A>(SiteConnection from, A answer) {}
 
   SiteClient(
-      SavedSite saved, AccountId account, AccessKey key, Proxies proxies, UserMessages notes) {
+      SavedSite saved,
+      AccountId account,
+      AccessKey key,
+      ProxySettings proxies,
+      UserMessages notes) {
     this.proxies = proxies;
     this.saved = saved;
     this.account = account;
@@ -91,7 +95,9 @@ public final class SiteClient {
     return false;
   }
 
-  /** Checks that the site accepts the access key, and returns the site's region.
+  /**
+   * Checks that the site accepts the access key, and returns the site's region.
+   *
    * @throws RestFailure if the site refuses the access key
    */
   public String check() throws IOException, InterruptedException {
@@ -223,7 +229,7 @@ public final class SiteClient {
     String reason =
         cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
     if (cause instanceof SSLException) {
-      var anybody = Optional.of(LeafCertificateTrust.context(any -> {}).getSocketFactory());
+      var anybody = Optional.of(LeafCertificateChecker.context(any -> {}).getSocketFactory());
       reason =
           PathFaultDetector.of(Dialer.of(agent.endpoint()), PortKind.CONTROL, anybody)
               .map(NetworkPathFault::toString)

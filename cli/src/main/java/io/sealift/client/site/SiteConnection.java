@@ -9,7 +9,7 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
@@ -20,7 +20,7 @@ import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.Greeting;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -45,8 +45,12 @@ record SiteConnection(
   private static final int MAX_ANSWER_BYTES = 8 << 10;
   private static final int MAX_LIST_BYTES = 128 << 20;
 
-  /** Performs mutual authentication with an agent. First verifies the agent's TLS certificate with the cached agent key, and only then answers the agent's challenge. */
-  static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key, Proxies proxies)
+  /**
+   * Performs mutual authentication with an agent. First verifies the agent's TLS certificate with
+   * the cached agent key, and only then answers the agent's challenge.
+   */
+  static SiteConnection greet(
+      RegionId region, SiteAgentJson agent, AccessKey key, ProxySettings proxies)
       throws IOException, InterruptedException {
     List<DialRoute> left =
         new ArrayList<>(
@@ -57,7 +61,7 @@ record SiteConnection(
       // address may belong to a different machine.
       Dialer rest = new Dialer(left);
       var anybody =
-          new HttpTarget(rest, LeafCertificateTrust.context(any -> {}).getSocketFactory());
+          new HttpTarget(rest, LeafCertificateChecker.context(any -> {}).getSocketFactory());
       HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
       try {
         Greeting greeting = greeting(call, region, agent);
@@ -65,7 +69,7 @@ record SiteConnection(
         // handshake.
         HttpTarget server =
             anybody.pinnedTo(
-                LeafCertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
+                LeafCertificateChecker.pinned(greeting.certificateSha256()).getSocketFactory());
         HostAccessKeyProof proof = HostAccessKeyProof.of(key, region, greeting.challenge());
         if (HostAccessKeyProof.parse(proof.text()).isEmpty()) {
           throw new IOException("its greeting is malformed");
@@ -88,10 +92,11 @@ record SiteConnection(
     try {
       greeting = send(call, HostApi.GREET, new byte[0]);
     } catch (RestFailure e) {
-      // Throw a plain IOException: the peer is not authenticated yet, so its error must not be trusted as a refusal by the site.
+      // Throw a plain IOException: the peer is not authenticated yet, so its error must not be
+      // trusted as a refusal by the site.
       throw new IOException("it does not greet: " + e.reason(), e);
     }
-    String shown = LeafCertificateTrust.sha256(call.connection().certificate());
+    String shown = LeafCertificateChecker.sha256(call.connection().certificate());
     if (!greeting.certificateSha256().equals(shown)
         || !greeting.challenge().startsWith(shown)
         || !greeting.isOf(region, agent.publicKey())) {

@@ -85,7 +85,9 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
         PART_OF_ID.matcher(text).matches() ? Optional.empty() : name, Optional.empty());
   }
 
-  /** Finds an image by name, id or id prefix.
+  /**
+   * Finds an image by name, id or id prefix.
+   *
    * @throws RestFailure with status 404 unless exactly one image matches
    */
   public SiteImage find(String text) throws RestFailure {
@@ -113,7 +115,8 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(entry -> entry.image().owner().value().equals(owner))
-        // A name without an account prefix matches only the caller's own images. Recognize them by keyName, which only the owner sees, because the cached account id may be wrong.
+        // A name without an account prefix matches only the caller's own images. Recognize them by
+        // keyName, which only the owner sees, because the cached account id may be wrong.
         .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
         .filter(entry -> entry.image().name().equals(name.name()))
         .filter(entry -> isVersion(name, entry))
@@ -136,8 +139,12 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     return name.digest().isEmpty() && name.version().orElse("latest").equals("latest");
   }
 
-  /** Wraps a site's image in the same lookup result that a coordinator returns, omitting copies in other regions.
- * @param text the name or id that was looked up */
+  /**
+   * Wraps a site's image in the same lookup result that a coordinator returns, omitting copies in
+   * other regions.
+   *
+   * @param text the name or id that was looked up
+   */
   static ImageFound found(String text, SiteImage entry) {
     ImageJson image = entry.image();
     Optional<String> notice = Optional.empty();

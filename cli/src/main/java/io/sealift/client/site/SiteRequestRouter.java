@@ -27,9 +27,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
-/** Sends a host's requests to its local site first, and falls back to the head office if the site cannot serve them. If the head office is unreachable, the site's refusal stands. Thread-safe; no lock is held while waiting for the head office. */
+/**
+ * Sends a host's requests to its local site first, and falls back to the head office if the site
+ * cannot serve them. If the head office is unreachable, the site's refusal stands. Thread-safe; no
+ * lock is held while waiting for the head office.
+ */
 public final class SiteRequestRouter {
-  /** The timeout for listing the sites. It allows for the coordinator waiting up to 3 seconds for lagging sites before it responds. */
+  /**
+   * The timeout for listing the sites. It allows for the coordinator waiting up to 3 seconds for
+   * lagging sites before it responds.
+   */
   private static final Duration REFRESH_LIMIT = Duration.ofSeconds(8);
 
   private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -59,7 +66,8 @@ public final class SiteRequestRouter {
   /**
    * Reads the saved sites, and sends nothing yet.
    *
-   * @param notes receives a message when a responding site is cut off from the head office; may be called on any thread
+   * @param notes receives a message when a responding site is cut off from the head office; may be
+   *     called on any thread
    */
   public SiteRequestRouter(ApiClient client, Map<String, String> environment, UserMessages notes) {
     this.client = client;
@@ -258,7 +266,8 @@ public final class SiteRequestRouter {
     try {
       SiteClient site = require(region);
       A answer = question.ask(site);
-      // Do the daily refresh of the site cache only on this process's first request, so that later requests never wait for the head office.
+      // Do the daily refresh of the site cache only on this process's first request, so that later
+      // requests never wait for the head office.
       if (!hasAnswered.getAndSet(true) && !site.isAlone() && saved.claimRefresh()) {
         var unused = learnsOf(region);
       }

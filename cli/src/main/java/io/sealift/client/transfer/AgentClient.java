@@ -31,7 +31,7 @@ import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.cipher.TransferCipher;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -104,18 +104,18 @@ public final class AgentClient {
     }
   }
 
-  public AgentClient(TransferOffer offer) {
+  public AgentClient(AgentTransferPermit offer) {
     this(offer, STALL_LIMIT);
   }
 
-  AgentClient(TransferOffer offer, Duration stallLimit) {
+  AgentClient(AgentTransferPermit offer, Duration stallLimit) {
     ports = offer.agent();
     endpoint = ports.first();
     this.stallLimit = stallLimit;
     server =
         new HttpTarget(
             ports.control().orThrough(offer.proxies()),
-            LeafCertificateTrust.pinned(offer.certificateSha256()).getSocketFactory());
+            LeafCertificateChecker.pinned(offer.certificateSha256()).getSocketFactory());
   }
 
   @FunctionalInterface
@@ -123,11 +123,14 @@ public final class AgentClient {
     void on(SealedChannel channel) throws FailureException;
   }
 
-  /** Uploads one segment, sending only the blocks that the agent requests. Returns once the agent has stored the segment durably.
+  /**
+   * Uploads one segment, sending only the blocks that the agent requests. Returns once the agent
+   * has stored the segment durably.
+   *
    * @param stored receives the number of plain bytes of the segment that the agent has written
    */
   void upload(
-      TransferOffer.OfferedDisk disk,
+      AgentTransferPermit.OfferedDisk disk,
       SegmentSender sender,
       TransferMode transfer,
       SegmentSender.Meter meter,
@@ -145,7 +148,10 @@ public final class AgentClient {
 
   /** Starts the download of one segment that holds data, and lets the caller receive it. */
   void download(
-      TransferOffer.OfferedDisk disk, int segment, TransferMode transfer, ChannelAction receiver)
+      AgentTransferPermit.OfferedDisk disk,
+      int segment,
+      TransferMode transfer,
+      ChannelAction receiver)
       throws IOException, InterruptedException, FailureException {
     transfer(disk, path("downloads", disk, Integer.toString(segment)), transfer, receiver);
   }
@@ -155,7 +161,7 @@ public final class AgentClient {
    * encrypted channel.
    */
   private void transfer(
-      TransferOffer.OfferedDisk disk, String path, TransferMode transfer, ChannelAction work)
+      AgentTransferPermit.OfferedDisk disk, String path, TransferMode transfer, ChannelAction work)
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     AnnouncedTransfer ready = announce(disk, path, transfer, key);
@@ -180,7 +186,7 @@ public final class AgentClient {
    * @throws AgentBusyException if the agent has no free slot
    * @throws TransferRefusedException if the agent refuses permanently
    */
-  public BlockReadSession read(TransferOffer.OfferedDisk disk, TransferMode transfer)
+  public BlockReadSession read(AgentTransferPermit.OfferedDisk disk, TransferMode transfer)
       throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     return new BlockReadSession(
@@ -192,7 +198,7 @@ public final class AgentClient {
    * register a transfer.
    */
   private AnnouncedTransfer announce(
-      TransferOffer.OfferedDisk disk, String path, TransferMode transfer, byte[] key)
+      AgentTransferPermit.OfferedDisk disk, String path, TransferMode transfer, byte[] key)
       throws IOException, InterruptedException {
     random.nextBytes(key);
     SegmentTransferHandshake.Start start =
@@ -227,7 +233,7 @@ public final class AgentClient {
    *
    * @throws CorruptDataException if the list is malformed, or does not match the digest
    */
-  public DiskHashes hashes(TransferOffer.OfferedDisk disk)
+  public DiskHashes hashes(AgentTransferPermit.OfferedDisk disk)
       throws IOException, InterruptedException {
     BufferedResponse answer =
         send(prepare("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
@@ -268,7 +274,7 @@ public final class AgentClient {
     }
   }
 
-  private HttpCall prepare(String method, String path, TransferOffer.OfferedDisk disk) {
+  private HttpCall prepare(String method, String path, AgentTransferPermit.OfferedDisk disk) {
     Map<String, String> headers =
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
@@ -304,7 +310,7 @@ public final class AgentClient {
     return answer;
   }
 
-  private static String path(String kind, TransferOffer.OfferedDisk disk, String which) {
+  private static String path(String kind, AgentTransferPermit.OfferedDisk disk, String which) {
     return "/v1/%s/%s/%s".formatted(kind, disk.snapshotId(), which);
   }
 

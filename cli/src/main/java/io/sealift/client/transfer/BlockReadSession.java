@@ -46,7 +46,8 @@ public final class BlockReadSession implements AutoCloseable {
   /**
    * Gets up to {@link BlockReadRequest#MAX_BYTES} of blocks, in ascending order.
    *
-   * @throws TransferRefusedException if the agent cannot decrypt the next block, or sends a wrong one
+   * @throws TransferRefusedException if the agent cannot decrypt the next block, or sends a wrong
+   *     one
    * @throws AgentBusyException if this session may succeed later. Any other failure needs a new
    *     session
    */

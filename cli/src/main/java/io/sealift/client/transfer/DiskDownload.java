@@ -1,11 +1,11 @@
 package io.sealift.client.transfer;
 
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.SegmentReceiver;
@@ -32,7 +32,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A single-use download of one disk to a file, a block device or a stream. Not thread-safe; progress is reported on the calling thread. */
+/**
+ * A single-use download of one disk to a file, a block device or a stream. Not thread-safe;
+ * progress is reported on the calling thread.
+ */
 public final class DiskDownload {
   private final int number;
 
@@ -56,8 +59,8 @@ public final class DiskDownload {
    * @param timeout a download fails if no block arrives for this long
    */
   public record DownloadSettings(
-      TransferOffer first,
-      TransferOffer.Source offers,
+      AgentTransferPermit first,
+      AgentTransferPermit.Source offers,
       int connections,
       Duration timeout,
       TransferMode transfer) {}
@@ -79,7 +82,10 @@ public final class DiskDownload {
     return geometry.sizeBytes();
   }
 
-  /** Returns the disk's segment hashes, verified against its digest. They are the only trusted record of which parts of the disk are empty. */
+  /**
+   * Returns the disk's segment hashes, verified against its digest. They are the only trusted
+   * record of which parts of the disk are empty.
+   */
   public DiskHashes hashes(TransferProgress progress) throws IOException, InterruptedException {
     if (list.isEmpty()) {
       transfers.run(
@@ -91,7 +97,10 @@ public final class DiskDownload {
     return list.orElseThrow();
   }
 
-  /** Checks that the disk geometry announced by the cluster matches the geometry in the verified hashes. */
+  /**
+   * Checks that the disk geometry announced by the cluster matches the geometry in the verified
+   * hashes.
+   */
   private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
     if (!checked.geometry().equals(geometry)) {
       throw new TransferRefusedException(
@@ -113,7 +122,8 @@ public final class DiskDownload {
    * Downloads the disk's missing segments into a partial export file, and syncs the file. Bytes of
    * an earlier export stay only if their segment matches the digest.
    *
-   * @param replaced the file that the export will replace; if it exists, its matching blocks are reused
+   * @param replaced the file that the export will replace; if it exists, its matching blocks are
+   *     reused
    * @throws LocalFileException if the file cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
    */
@@ -241,7 +251,10 @@ public final class DiskDownload {
         progress::retrying);
   }
 
-  /** Verifies a segment of the partial file. Returns true if it is intact; otherwise zeroes the segment and returns false. */
+  /**
+   * Verifies a segment of the partial file. Returns true if it is intact; otherwise zeroes the
+   * segment and returns false.
+   */
   private boolean keepOrErase(PartialExportFile part, Disk present, int segment)
       throws IOException, FailureException {
     if (part.contains(segment)) {
@@ -269,7 +282,9 @@ public final class DiskDownload {
     return continues && received.get() == 0 ? "checking" : "receiving";
   }
 
-  /** Whether a resumed export found a damaged segment in its partial file, and downloaded it again. */
+  /**
+   * Whether a resumed export found a damaged segment in its partial file, and downloaded it again.
+   */
   public boolean foundDamage() {
     return damaged;
   }
@@ -284,7 +299,7 @@ public final class DiskDownload {
    */
   private long fetch(
       AgentClient agent,
-      TransferOffer.OfferedDisk offered,
+      AgentTransferPermit.OfferedDisk offered,
       int segment,
       ExportFileLayout.Sink<LocalFileException> sink)
       throws IOException, InterruptedException, FailureException {
@@ -313,7 +328,7 @@ public final class DiskDownload {
             ChannelSegmentSource source =
                 new ChannelSegmentSource(channel, geometry, segment, received::addAndGet);
             list.orElseThrow().require(source.hashes());
-            try (CheckedBlock buffer = new CheckedBlock(geometry.blockSizeBytes())) {
+            try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(geometry.blockSizeBytes())) {
               SegmentReceiver receiver =
                   new SegmentReceiver(source.hashes(), writer, buffer, channel.whileWorking());
               receiver.take(version);

@@ -27,11 +27,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Chooses the agent to download an image from, asking the local site first and then the head office. If the site serves corrupt data, asks the head office for another copy. Thread-safe. */
-public final class DownloadSourceSelector implements TransferOffer.Source {
+/**
+ * Chooses the agent to download an image from, asking the local site first and then the head
+ * office. If the site serves corrupt data, asks the head office for another copy. Thread-safe.
+ */
+public final class DownloadSourceSelector implements AgentTransferPermit.Source {
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
-  /** The minimum interval between reports of the same corrupt snapshot, which a VM may reread endlessly. Reports are repeated because verifying the image clears them. */
+  /**
+   * The minimum interval between reports of the same corrupt snapshot, which a VM may reread
+   * endlessly. Reports are repeated because verifying the image clears them.
+   */
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final SiteRequestRouter sites;
@@ -68,7 +74,10 @@ public final class DownloadSourceSelector implements TransferOffer.Source {
     this.warnings = warnings;
   }
 
-  /** Makes later lookups ask the head office before the site. The preference ends when the head office is unreachable, or itself points to the image's own region. */
+  /**
+   * Makes later lookups ask the head office before the site. The preference ends when the head
+   * office is unreachable, or itself points to the image's own region.
+   */
   public void preferOffice() {
     prefersOffice = true;
   }
@@ -117,12 +126,12 @@ public final class DownloadSourceSelector implements TransferOffer.Source {
     return answer;
   }
 
-  public TransferOffer offer(DownloadJson answer) throws IOException {
-    return TransferOffer.of(answer, sites.client().proxies());
+  public AgentTransferPermit offer(DownloadJson answer) throws IOException {
+    return AgentTransferPermit.of(answer, sites.client().proxies());
   }
 
   @Override
-  public TransferOffer fetch() throws IOException, InterruptedException {
+  public AgentTransferPermit fetch() throws IOException, InterruptedException {
     try {
       return offer(ask());
     } catch (RestFailure e) {
@@ -132,7 +141,11 @@ public final class DownloadSourceSelector implements TransferOffer.Source {
     }
   }
 
-  /** Whether retrying after this error is pointless. A site may not know a new image yet, so its "not found" is retryable while the head office is unreachable, unless the site was already serving the image. */
+  /**
+   * Whether retrying after this error is pointless. A site may not know a new image yet, so its
+   * "not found" is retryable while the head office is unreachable, unless the site was already
+   * serving the image.
+   */
   public boolean isFinal(IOException problem) {
     return problem instanceof RestFailure failure
         && failure.isFinalRefusal()
@@ -143,7 +156,7 @@ public final class DownloadSourceSelector implements TransferOffer.Source {
 
   @Override
   public TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
-    TransferMode setting = TransferOffer.transferOf(answer(snapshot).transfer());
+    TransferMode setting = AgentTransferPermit.transferOf(answer(snapshot).transfer());
     return wanted.refusalUnder(setting).isPresent() ? setting : wanted;
   }
 

@@ -36,7 +36,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
-/** A local disk together with its computed digest and similarity sketch. Block hashes are cached up to a memory limit, and recomputed on demand beyond it. Thread-safe. */
+/**
+ * A local disk together with its computed digest and similarity sketch. Block hashes are cached up
+ * to a memory limit, and recomputed on demand beyond it. Thread-safe.
+ */
 public final class HashedDisk {
   private static final long SHOW_MILLIS = 200;
 

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Uploads an image's disks to an agent of the target region, skipping segments that were already uploaded. Resuming is safe, because the import job pins each disk's digest. */
+/**
+ * Uploads an image's disks to an agent of the target region, skipping segments that were already
+ * uploaded. Resuming is safe, because the import job pins each disk's digest.
+ */
 public final class ImageUpload {
   /**
    * The heap budget for indexing the older versions against which patches are computed. The patch
@@ -59,14 +62,16 @@ public final class ImageUpload {
     this.transfer = transfer;
   }
 
-  /** Uploads the disks, and returns once the coordinator has recorded every non-empty segment.
+  /**
+   * Uploads the disks, and returns once the coordinator has recorded every non-empty segment.
+   *
    * @throws LocalFileException if a disk cannot be read, or has changed
    * @throws RegionFullException if the region's store is full
    * @throws TransferRefusedException if the agent refuses a segment permanently
    */
-  public UploadComplete run(TransferOffer.Source offers, TransferProgress progress)
+  public UploadComplete run(AgentTransferPermit.Source offers, TransferProgress progress)
       throws IOException, InterruptedException {
-    TransferOffer offer = offers.fetch();
+    AgentTransferPermit offer = offers.fetch();
     List<SegmentTransferRunner.SegmentRef> open =
         missing(offer).stream().filter(piece -> !stored.contains(piece)).toList();
     long total = disks.stream().mapToLong(disk -> disk.hashes().dataBytes()).sum();
@@ -101,7 +106,7 @@ public final class ImageUpload {
     return new UploadComplete(uploaded);
   }
 
-  private void awaitConfirmation(TransferOffer.Source offers)
+  private void awaitConfirmation(AgentTransferPermit.Source offers)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     RetryLoop retries = new RetryLoop(Backoff.POLL);
@@ -114,9 +119,10 @@ public final class ImageUpload {
   }
 
   /** Returns the non-empty segments that the coordinator has not yet recorded as uploaded. */
-  private List<SegmentTransferRunner.SegmentRef> missing(TransferOffer offer) throws IOException {
+  private List<SegmentTransferRunner.SegmentRef> missing(AgentTransferPermit offer)
+      throws IOException {
     if (!offer.disks().stream()
-        .map(TransferOffer.OfferedDisk::geometry)
+        .map(AgentTransferPermit.OfferedDisk::geometry)
         .toList()
         .equals(disks.stream().map(disk -> disk.hashes().geometry()).toList())) {
       throw new IOException("the coordinator expects other disks");
@@ -145,14 +151,16 @@ public final class ImageUpload {
     return bytes;
   }
 
-  /** Returns the number of bytes sent over the network for blocks, including interrupted attempts. */
+  /**
+   * Returns the number of bytes sent over the network for blocks, including interrupted attempts.
+   */
   public long sentBytes() {
     return sent.get();
   }
 
   private void send(
       AgentClient agent,
-      TransferOffer.OfferedDisk offered,
+      AgentTransferPermit.OfferedDisk offered,
       SegmentTransferRunner.SegmentRef piece,
       UploadPatchSender patch)
       throws IOException, InterruptedException, FailureException {

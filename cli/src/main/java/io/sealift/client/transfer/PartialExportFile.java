@@ -120,7 +120,8 @@ public final class PartialExportFile implements AutoCloseable {
     FileChannel state = lock(file);
     boolean begun = state.size() > 0;
     try {
-      // An export always writes its state file first. So a data file without state belongs to someone else, and must not be overwritten.
+      // An export always writes its state file first. So a data file without state belongs to
+      // someone else, and must not be overwritten.
       if (!begun && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw taken(file);
       }
@@ -246,7 +247,10 @@ public final class PartialExportFile implements AutoCloseable {
     }
   }
 
-  /** Writes the file format's metadata and padding. A resumed export rewrites both, because it cannot verify them against a digest. */
+  /**
+   * Writes the file format's metadata and padding. A resumed export rewrites both, because it
+   * cannot verify them against a digest.
+   */
   void writeFrame() throws LocalFileException {
     layout.writeHead(this::writeAt);
     long start = layout.paddingStart();

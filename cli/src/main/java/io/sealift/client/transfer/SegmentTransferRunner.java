@@ -24,19 +24,25 @@ import javax.net.ssl.SSLException;
 
 /**
  * Transfers segments over several connections at once. A failed segment is tried again with a new
- * {@link TransferOffer}, because the agent may have stopped or the ticket may have expired. The
- * transfer fails if no block arrives within the given timeout. It fails at once if retrying does
- * not help.
+ * {@link AgentTransferPermit}, because the agent may have stopped or the ticket may have expired.
+ * The transfer fails if no block arrives within the given timeout. It fails at once if retrying
+ * does not help.
  */
 final class SegmentTransferRunner {
   private static final long SHOW_MILLIS = 200;
   private static final int MAX_ATTEMPTS = 100;
   private static final int FEW_ATTEMPTS = 4;
 
-  /** The number of failed attempts tolerated before warning the user. An agent restart normally causes one or two. */
+  /**
+   * The number of failed attempts tolerated before warning the user. An agent restart normally
+   * causes one or two.
+   */
   private static final int SILENT_ATTEMPTS = 2;
 
-  /** The grace period before failures cause a warning. It is shorter than the connect timeout, so that a firewalled port is reported after the first attempt. */
+  /**
+   * The grace period before failures cause a warning. It is shorter than the connect timeout, so
+   * that a firewalled port is reported after the first attempt.
+   */
   private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
 
   /**
@@ -47,7 +53,7 @@ final class SegmentTransferRunner {
 
   private static final Duration SILENT_BUSY = Duration.ofSeconds(20);
 
-  private final TransferOffer.Source offers;
+  private final AgentTransferPermit.Source offers;
   private final int connections;
   private final Duration timeout;
   private final int maxAttempts;
@@ -59,16 +65,21 @@ final class SegmentTransferRunner {
   private volatile String retryReason = "";
 
   SegmentTransferRunner(
-      TransferOffer first, TransferOffer.Source offers, int connections, Duration timeout) {
+      AgentTransferPermit first,
+      AgentTransferPermit.Source offers,
+      int connections,
+      Duration timeout) {
     this(first, offers, connections, timeout, MAX_ATTEMPTS);
   }
 
-  /** Creates a runner with a custom retry limit.
+  /**
+   * Creates a runner with a custom retry limit.
+   *
    * @param maxAttempts the most failures of one segment in a row, without progress between them
    */
   SegmentTransferRunner(
-      TransferOffer first,
-      TransferOffer.Source offers,
+      AgentTransferPermit first,
+      AgentTransferPermit.Source offers,
       int connections,
       Duration timeout,
       int maxAttempts) {
@@ -83,7 +94,7 @@ final class SegmentTransferRunner {
 
   @FunctionalInterface
   interface TransferAction {
-    void move(AgentClient agent, TransferOffer.OfferedDisk disk, SegmentRef piece)
+    void move(AgentClient agent, AgentTransferPermit.OfferedDisk disk, SegmentRef piece)
         throws IOException, InterruptedException, FailureException;
   }
 
@@ -183,12 +194,14 @@ final class SegmentTransferRunner {
         // transfers.
         retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
-        // Reset the attempt count if data has arrived since the previous failure, so that a flaky link is retried for as long as the transfer makes progress.
+        // Reset the attempt count if data has arrived since the previous failure, so that a flaky
+        // link is retried for as long as the transfer makes progress.
         long success = lastSuccess.get();
         attempt = success == successBefore ? attempt + 1 : 1;
         successBefore = success;
         attempt = e instanceof ServiceOutageException && !hasStoodFor(BUSY_TIMEOUT) ? 0 : attempt;
-        // Count the errors that retries rarely fix, to give up on them early: TLS failures and a full store.
+        // Count the errors that retries rarely fix, to give up on them early: TLS failures and a
+        // full store.
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
         if (hopeless == FEW_ATTEMPTS
             || (e instanceof ProxyException proxy && proxy.isRefusal())
@@ -229,10 +242,10 @@ final class SegmentTransferRunner {
   }
 
   private static final class Session {
-    final TransferOffer offer;
+    final AgentTransferPermit offer;
     final AgentClient agent;
 
-    Session(TransferOffer offer) {
+    Session(AgentTransferPermit offer) {
       this.offer = offer;
       this.agent = new AgentClient(offer);
     }

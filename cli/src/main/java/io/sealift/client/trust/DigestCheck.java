@@ -16,9 +16,12 @@ import java.util.Optional;
 public final class DigestCheck {
   private DigestCheck() {}
 
-  /** Verifies an image's digest.
- * @param typed the image name as the user entered it, which may include an expected digest
-   * @throws UntrustedImageException if the image's digest does not match its disks or the expected digest
+  /**
+   * Verifies an image's digest.
+   *
+   * @param typed the image name as the user entered it, which may include an expected digest
+   * @throws UntrustedImageException if the image's digest does not match its disks or the expected
+   *     digest
    */
   public static void require(String typed, ImageJson image) throws UntrustedImageException {
     Optional<String> pinned = ImageName.parse(typed).flatMap(ImageName::digest);
@@ -35,7 +38,10 @@ public final class DigestCheck {
     }
   }
 
-  /** Returns an error message if the digest computed from these disk digests differs from the image's digest. Returns empty for an image without a digest, such as a failed copy. */
+  /**
+   * Returns an error message if the digest computed from these disk digests differs from the
+   * image's digest. Returns empty for an image without a digest, such as a failed copy.
+   */
   public static Optional<String> findMismatch(ImageJson image, List<DiskDigest> disks) {
     return image
         .digest()

@@ -30,7 +30,10 @@ import java.util.Optional;
 public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
   private static final int MAX_BYTES = 256 << 10;
 
-  /** Reads SSH public keys from a file in {@code .pub} or {@code allowed_signers} format. One invalid line fails the whole file, because a user would not notice a skipped key.
+  /**
+   * Reads SSH public keys from a file in {@code .pub} or {@code allowed_signers} format. One
+   * invalid line fails the whole file, because a user would not notice a skipped key.
+   *
    * @throws CommandFailure with {@code USAGE} if the file is missing, or is no list of public keys
    */
   public static TrustedKeysFile read(Path path) throws IOException, CommandFailure {

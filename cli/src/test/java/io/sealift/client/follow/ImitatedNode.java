@@ -93,8 +93,8 @@ final class ImitatedNode {
     return root.resolve(path);
   }
 
-  private FollowConfig entry() {
-    return new FollowConfig(
+  private ImageFollowConfig entry() {
+    return new ImageFollowConfig(
         "web",
         TestSite.SOUTH,
         "web",
@@ -120,7 +120,7 @@ final class ImitatedNode {
     site.offer(latest);
     TemplateReconciler pass =
         new TemplateReconciler(
-            new FollowDiskCache(programs.directory(), entry()),
+            new TemplateDiskCache(programs.directory(), entry()),
             platform(),
             Optional.empty(),
             UserMessages.to(notes::add));

@@ -31,8 +31,8 @@ final class RollbackGuardTest {
   private final TemplateReconcilerTest.MemoryPlatform platform =
       new TemplateReconcilerTest.MemoryPlatform();
   private final List<String> notes = new ArrayList<>();
-  private final FollowConfig entry =
-      new FollowConfig(
+  private final ImageFollowConfig entry =
+      new ImageFollowConfig(
           "web",
           TestSite.SOUTH,
           "web",
@@ -66,7 +66,7 @@ final class RollbackGuardTest {
   private void pass(boolean acceptsOlder, SiteImage... answer) throws Exception {
     site.images = List.of(answer);
     UserMessages to = UserMessages.to(notes::add);
-    new TemplateReconciler(new FollowDiskCache(cache, entry), platform, Optional.empty(), to)
+    new TemplateReconciler(new TemplateDiskCache(cache, entry), platform, Optional.empty(), to)
         .run(site, site.seen(entry, acceptsOlder, to));
   }
 
@@ -229,10 +229,11 @@ final class RollbackGuardTest {
 
   @Test
   void aMarkKeepsItsDecision() {
-    OwnershipTag mark =
-        new OwnershipTag("acme/web", 2, "web", "content", at(1_767_225_600_000L, 1_767_225_601));
+    TemplateOwnershipTag mark =
+        new TemplateOwnershipTag(
+            "acme/web", 2, "web", "content", at(1_767_225_600_000L, 1_767_225_601));
 
-    assertThat(OwnershipTag.in(mark.text("uuid") + "\nmore", "uuid")).contains(mark);
+    assertThat(TemplateOwnershipTag.in(mark.text("uuid") + "\nmore", "uuid")).contains(mark);
   }
 
   @Test

@@ -49,8 +49,8 @@ class TemplateBootIT {
 
   /** The options that {@code image follow --into proxmox:local} gives to {@code qm}. */
   private static Map<String, String> templateOf(Path disk, String bootMode) throws IOException {
-    FollowConfig entry =
-        new FollowConfig(
+    ImageFollowConfig entry =
+        new ImageFollowConfig(
             "web",
             new RegionId("south"),
             "web",

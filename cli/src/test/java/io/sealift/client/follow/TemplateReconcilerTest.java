@@ -63,7 +63,7 @@ final class TemplateReconcilerTest {
       templates.compute(id, (key, old) -> next.orElse(null));
     }
 
-    private void set(String id, OwnershipTag mark, boolean isComplete, boolean isCurrent) {
+    private void set(String id, TemplateOwnershipTag mark, boolean isComplete, boolean isCurrent) {
       step(id, Optional.of(new Template(id, mark, isComplete, isCurrent)));
     }
 
@@ -86,7 +86,7 @@ final class TemplateReconcilerTest {
     @Override
     public void add(TemplateSpec template, DiskFiles disks)
         throws IOException, InterruptedException, CommandFailure {
-      OwnershipTag mark = template.mark();
+      TemplateOwnershipTag mark = template.mark();
       String id = "t" + ++ids;
       set(id, mark, false, false);
       assertThat(disks.write()).isNotEmpty();
@@ -123,7 +123,7 @@ final class TemplateReconcilerTest {
   private Optional<Integer> pass(SiteImage latest, SiteImage... withdrawn) throws Exception {
     site.offer(latest, withdrawn);
     var entry =
-        new FollowConfig(
+        new ImageFollowConfig(
             "web",
             TestSite.SOUTH,
             "web",
@@ -136,7 +136,7 @@ final class TemplateReconcilerTest {
             Optional.empty());
     TemplateReconciler pass =
         new TemplateReconciler(
-            new FollowDiskCache(cache, entry),
+            new TemplateDiskCache(cache, entry),
             platform,
             Optional.empty(),
             UserMessages.to(notes::add));
@@ -272,7 +272,7 @@ final class TemplateReconcilerTest {
   @ParameterizedTest
   @CsvSource({"50, 5", "4000, 10"})
   void theUsualReserveIsATenthAndAtMostTenGib(long total, long kept) {
-    FollowConfig entry = TestSite.entry("incus", "", Map.of());
+    ImageFollowConfig entry = TestSite.entry("incus", "", Map.of());
 
     assertThat(new SpaceCheck("", GIB, (kept + 1) * GIB, total * GIB).suffices(entry)).isTrue();
     assertThat(new SpaceCheck("", GIB + 1, (kept + 1) * GIB, total * GIB).suffices(entry))
@@ -318,7 +318,7 @@ final class TemplateReconcilerTest {
     leaveInCache(leftGibs);
     Path part = Files.createFile(cache.resolve("web.qcow2.part"));
     var entry =
-        new FollowConfig(
+        new ImageFollowConfig(
             "web",
             TestSite.SOUTH,
             "web",
@@ -330,7 +330,7 @@ final class TemplateReconcilerTest {
             reserve,
             Optional.empty());
 
-    new FollowDiskCache(cache, entry).afterFailure();
+    new TemplateDiskCache(cache, entry).afterFailure();
 
     assertThat(Files.exists(part)).isEqualTo(stays);
   }
@@ -342,7 +342,7 @@ final class TemplateReconcilerTest {
         List.of("web.qcow2.part", "web.qcow2.part.state", "web-disk7.qcow2", "last.json")) {
       Files.createFile(cache.resolve(name));
     }
-    Files.createFile(FollowDiskCache.scratch(cache).resolve("layer"));
+    Files.createFile(TemplateDiskCache.scratch(cache).resolve("layer"));
     platform.places = Optional.of(2);
     leaveInCache(-100);
 

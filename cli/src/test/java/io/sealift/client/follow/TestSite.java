@@ -58,8 +58,8 @@ final class TestSite implements TemplateReconciler.ImageSource {
   }
 
   /** An entry for {@code web} that keeps two templates. */
-  static FollowConfig entry(String kind, String place, Map<String, String> settings) {
-    return new FollowConfig(
+  static ImageFollowConfig entry(String kind, String place, Map<String, String> settings) {
+    return new ImageFollowConfig(
         "web",
         SOUTH,
         "web",
@@ -134,7 +134,7 @@ final class TestSite implements TemplateReconciler.ImageSource {
   }
 
   /** Returns what the host remembers, in a file beside its cache. */
-  RollbackGuard seen(FollowConfig entry, boolean acceptsOlder, UserMessages notes) {
+  RollbackGuard seen(ImageFollowConfig entry, boolean acceptsOlder, UserMessages notes) {
     return new RollbackGuard(decisionsFile(), entry, acceptsOlder, notes);
   }
 

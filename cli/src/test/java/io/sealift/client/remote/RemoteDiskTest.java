@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -68,7 +68,7 @@ class RemoteDiskTest {
               throw new IOException("block " + number);
             }
             fetched.add(number);
-            try (CheckedBlock buffer = new CheckedBlock(BLOCK)) {
+            try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(BLOCK)) {
               buffer.load(
                   hashes.get(blocks.segment()),
                   block,

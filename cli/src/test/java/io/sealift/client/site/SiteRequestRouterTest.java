@@ -33,7 +33,7 @@ import io.sealift.protocol.view.SignedImage;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.ticket.TextSigner;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,7 +81,7 @@ class SiteRequestRouterTest {
   void start(@TempDir Path home) throws Exception {
     // Expired long ago, as it seems to a host with a wrong clock.
     TlsCertificate own = CertificateAuthority.create("agent", Instant.EPOCH, Duration.ofDays(1));
-    certificate = LeafCertificateTrust.sha256(own.certificate());
+    certificate = LeafCertificateChecker.sha256(own.certificate());
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(own.keyManagers().getKeyManagers(), null, null);
     server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -11,7 +11,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.protocol.message.Endpoint;
@@ -36,13 +36,13 @@ class AgentClientTest {
 
   private ServerSocket silent;
   private AgentClient client;
-  private TransferOffer.OfferedDisk disk;
+  private AgentTransferPermit.OfferedDisk disk;
 
   @BeforeEach
   void listen() throws IOException {
     silent = new ServerSocket(0, 4, InetAddress.getLoopbackAddress());
     disk =
-        new TransferOffer.OfferedDisk(
+        new AgentTransferPermit.OfferedDisk(
             new SnapshotId("s-1"),
             SnapshotGeometry.ofSize(1 << 20),
             "ticket",
@@ -51,9 +51,9 @@ class AgentClientTest {
     Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
     client =
         new AgentClient(
-            new TransferOffer(
+            new AgentTransferPermit(
                 new AgentDialers(endpoint, Optional.empty()),
-                Proxies.NONE,
+                ProxySettings.NONE,
                 "00".repeat(32),
                 List.of(disk)),
             SHORT);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.net.dial.AgentDialers;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.protocol.message.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,13 +27,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("gate")
 @Timeout(60)
 class SegmentTransferRunnerTest {
-  private static final TransferOffer OFFER =
-      new TransferOffer(
+  private static final AgentTransferPermit OFFER =
+      new AgentTransferPermit(
           new AgentDialers(new Endpoint("localhost", 1), Optional.empty()),
-          Proxies.NONE,
+          ProxySettings.NONE,
           "0".repeat(64),
           List.of(
-              new TransferOffer.OfferedDisk(
+              new AgentTransferPermit.OfferedDisk(
                   new SnapshotId("s-1"),
                   SnapshotGeometry.ofSize(1),
                   "",
@@ -85,7 +85,7 @@ class SegmentTransferRunnerTest {
           // The third call starts after one that has seen the bytes.
           shown.acquireUninterruptibly(3);
         };
-    TransferOffer.Source offers =
+    AgentTransferPermit.Source offers =
         () -> {
           if (isNoticedLate) {
             progress.run();

@@ -29,7 +29,11 @@ public final class BlockCompression {
     return (int) Zstd.compressByteArray(frame, 0, frame.length, plain, 0, length, LEVEL);
   }
 
-  /** Decompresses an authenticated zstd frame, writing at most {@code length} bytes. Returns false unless it yields exactly that many. Trailing zstd frames are rejected, because a sender could hide data in them. */
+  /**
+   * Decompresses an authenticated zstd frame, writing at most {@code length} bytes. Returns false
+   * unless it yields exactly that many. Trailing zstd frames are rejected, because a sender could
+   * hide data in them.
+   */
   public static boolean decompress(byte[] frame, int frameLength, byte[] plain, int length) {
     try {
       return Zstd.findFrameCompressedSize(frame, 0, frameLength) == frameLength

@@ -44,7 +44,9 @@ public final class BlockHashes {
     this.hashes = hashes;
   }
 
-  /** Decodes a non-empty list of hashes, in the format of {@link #encode}.
+  /**
+   * Decodes a non-empty list of hashes, in the format of {@link #encode}.
+   *
    * @throws MessageFormatException if the bitmap is malformed or empty, or if the number of hashes
    *     does not match it
    */

@@ -36,7 +36,9 @@ public final class BlockSet {
     return new BlockSet(geometry, segment, BlockBitmap.parse(bitmap, geometry.blocksIn(segment)));
   }
 
-  /** Decodes a non-empty set from the buffer's next bytes, in the format of {@link #encode}.
+  /**
+   * Decodes a non-empty set from the buffer's next bytes, in the format of {@link #encode}.
+   *
    * @throws MessageFormatException if the bitmap is empty, or does not fit the segment
    */
   public static BlockSet decode(SnapshotGeometry geometry, int segment, ByteBuffer bytes)
@@ -108,7 +110,10 @@ public final class BlockSet {
     return new BlockSet(geometry, segment, left);
   }
 
-  /** Returns the leading blocks that fit into {@code maxBytes}. The result has at least one block, unless this set is empty. */
+  /**
+   * Returns the leading blocks that fit into {@code maxBytes}. The result has at least one block,
+   * unless this set is empty.
+   */
   public BlockSet first(long maxBytes) {
     BitSet first = new BitSet();
     long bytes = 0;

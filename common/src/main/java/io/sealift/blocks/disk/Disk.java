@@ -42,14 +42,20 @@ public interface Disk extends AutoCloseable {
     return read(segment, block, into);
   }
 
-  /** Returns the hashes of a segment's blocks. If the disk does not store hashes, they are computed by reading each block.
+  /**
+   * Returns the hashes of a segment's blocks. If the disk does not store hashes, they are computed
+   * by reading each block.
+   *
    * @throws FailureException as {@link #read} does
    */
   default BlockHashes hashes(int segment) throws FailureException {
     return readHashes(segment, (plain, length) -> {});
   }
 
-  /** Reads the blocks of a segment, and returns their hashes. Also passes each block's bytes and length to {@code reader}.
+  /**
+   * Reads the blocks of a segment, and returns their hashes. Also passes each block's bytes and
+   * length to {@code reader}.
+   *
    * @throws FailureException as {@link #read} does
    */
   default BlockHashes readHashes(int segment, ObjIntConsumer<byte[]> reader)

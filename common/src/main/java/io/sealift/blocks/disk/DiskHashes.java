@@ -19,7 +19,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Lists the hash and the non-zero blocks of each disk segment that holds data. The disk's digest is the hash of this list. After verifying the list, a reader knows where the disk has zeros, and can verify the {@link BlockHashes} of any segment. Immutable. */
+/**
+ * Lists the hash and the non-zero blocks of each disk segment that holds data. The disk's digest is
+ * the hash of this list. After verifying the list, a reader knows where the disk has zeros, and can
+ * verify the {@link BlockHashes} of any segment. Immutable.
+ */
 public final class DiskHashes {
   /**
    * The maximum length of the encoded list, in bytes. It is enough for an imported disk of 32 TiB
@@ -33,7 +37,10 @@ public final class DiskHashes {
   private final List<Segment> segments;
   private final DiskDigest digest;
 
-  /** One segment's hash and its set of non-zero blocks. The individual block hashes are omitted to save memory. */
+  /**
+   * One segment's hash and its set of non-zero blocks. The individual block hashes are omitted to
+   * save memory.
+   */
   public static final class Segment {
     private final BlockSet blocks;
     private final byte[] hash;
@@ -73,7 +80,10 @@ public final class DiskHashes {
     this.digest = DiskDigest.of(sha256.digest(encode()));
   }
 
-  /** Decodes the output of {@link #encode}. The caller must still verify the result with {@link #require}.
+  /**
+   * Decodes the output of {@link #encode}. The caller must still verify the result with {@link
+   * #require}.
+   *
    * @throws MessageFormatException if the list is truncated, or a segment is out of order or range
    */
   public static DiskHashes decode(SnapshotGeometry geometry, byte[] encoded)
@@ -98,7 +108,10 @@ public final class DiskHashes {
     return new DiskHashes(geometry, segments);
   }
 
-  /** Serializes this list. Each segment is written as its number (4 bytes), a bitmap of its non-zero blocks, and its hash. */
+  /**
+   * Serializes this list. Each segment is written as its number (4 bytes), a bitmap of its non-zero
+   * blocks, and its hash.
+   */
   public byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (Segment segment : segments) {

@@ -26,7 +26,10 @@ public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) impl
      */
     void read(long position, byte[] into, int offset, int length) throws FailureException;
 
-    /** Returns the first offset at or after {@code position} that is not in a hole of the sparse file. */
+    /**
+     * Returns the first offset at or after {@code position} that is not in a hole of the sparse
+     * file.
+     */
     default long nextData(long position) {
       return position;
     }

@@ -11,5 +11,5 @@ public interface SegmentWriter {
    * @throws FailureException if the block cannot be written, for example with {@code NO_SPACE} if
    *     the store is full
    */
-  void write(CheckedBlock block) throws FailureException;
+  void write(VerifiedBlockBuffer block) throws FailureException;
 }

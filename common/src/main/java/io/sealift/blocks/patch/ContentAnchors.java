@@ -7,8 +7,10 @@ import java.nio.ByteOrder;
 /**
  * Finds a page again after its bytes have moved by any distance, as they do in squashfs.
  *
- * <p>A page's anchor is the offset at which a hash of the next 8 bytes is smallest. It depends only on the content, so two overlapping pages have the same anchor in at least two of three cases. Unlike with the rolling checksum of rsync, only one place of each page is looked up, so
- * one index of the older version serves all segments.
+ * <p>A page's anchor is the offset at which a hash of the next 8 bytes is smallest. It depends only
+ * on the content, so two overlapping pages have the same anchor in at least two of three cases.
+ * Unlike with the rolling checksum of rsync, only one place of each page is looked up, so one index
+ * of the older version serves all segments.
  *
  * <p>An anchor is a long: the upper bits of the hash of the {@value #BYTES} bytes at that place,
  * and 12 bits for the place in the page.
@@ -36,7 +38,9 @@ final class ContentAnchors {
 
   private ContentAnchors() {}
 
-  /** Returns the anchor of the given page in {@code plain}, which holds {@code length} valid bytes. */
+  /**
+   * Returns the anchor of the given page in {@code plain}, which holds {@code length} valid bytes.
+   */
   static long of(PageHasher pages, byte[] plain, int length, int page) {
     int start = page * PageHasher.BYTES;
     int last = Math.min(length, start + PageHasher.BYTES) - BYTES;

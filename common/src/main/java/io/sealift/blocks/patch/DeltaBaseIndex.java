@@ -11,10 +11,15 @@ import java.util.TreeSet;
  * All that a sender knows of an older version: the fingerprints of its pages, and an index of them.
  * The index is complete before the first search, so a patch does not depend on the machine's load.
  *
- * <p>If memory is short, only every n-th page is indexed. When a search matches such a page, it also indexes the rest of that block, because adjacent files usually stay adjacent between versions. Immutable.
+ * <p>If memory is short, only every n-th page is indexed. When a search matches such a page, it
+ * also indexes the rest of that block, because adjacent files usually stay adjacent between
+ * versions. Immutable.
  */
 public final class DeltaBaseIndex {
-  /** The maximum total size of the blocks that one search adds to a sampled index. When the index holds only a sample of the pages, a search fully indexes each block in which it finds a match. */
+  /**
+   * The maximum total size of the blocks that one search adds to a sampled index. When the index
+   * holds only a sample of the pages, a search fully indexes each block in which it finds a match.
+   */
   private static final int MAX_NEAR_BYTES = 64 << 20;
 
   /**
@@ -111,7 +116,10 @@ public final class DeltaBaseIndex {
       return PageFingerprints.get(prints(page), perBlock + (int) (page % perBlock));
     }
 
-    /** Returns the number of a page in the older version with this fingerprint, or -1 if there is none. */
+    /**
+     * Returns the number of a page in the older version with this fingerprint, or -1 if there is
+     * none.
+     */
     long withFingerprint(long fingerprint) throws FailureException {
       for (PageIndex each : List.of(index, near)) {
         long page = each.find(fingerprint);
@@ -133,7 +141,10 @@ public final class DeltaBaseIndex {
       return -1;
     }
 
-    /** Extends a sampled index: for each page in {@code found}, indexes all pages of its block. Returns false if the index already covers every page. */
+    /**
+     * Extends a sampled index: for each page in {@code found}, indexes all pages of its block.
+     * Returns false if the index already covers every page.
+     */
     boolean widen(long[] found) throws FailureException {
       if (omitsPages) {
         int most = MAX_NEAR_BYTES / table.geometry().blockSizeBytes();

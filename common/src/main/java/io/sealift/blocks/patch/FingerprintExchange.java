@@ -28,7 +28,9 @@ import java.util.TreeMap;
  * Requests do not depend on their connection, so a new connection can resume the exchange. The
  * formats call it a <em>survey</em>.
  *
- * <p>The sender first requests the <em>outline</em>, a checksum of each block, to find the changed blocks. If only a small part of the disk has changed, it requests fingerprints only for those blocks, because fingerprints take 0.3 % of the data's size. Used by one thread at a time.
+ * <p>The sender first requests the <em>outline</em>, a checksum of each block, to find the changed
+ * blocks. If only a small part of the disk has changed, it requests fingerprints only for those
+ * blocks, because fingerprints take 0.3 % of the data's size. Used by one thread at a time.
  *
  * <pre>
  * question                               answer
@@ -125,7 +127,11 @@ public final class FingerprintExchange implements AutoCloseable {
     return table;
   }
 
-  /** Returns the blocks of a segment that are unchanged in the receiver's older version. A patch must omit them: the {@link #table} may lack their fingerprints, so they would be sent in full. Any thread may call this when the exchange is complete. */
+  /**
+   * Returns the blocks of a segment that are unchanged in the receiver's older version. A patch
+   * must omit them: the {@link #table} may lack their fingerprints, so they would be sent in full.
+   * Any thread may call this when the exchange is complete.
+   */
   public BitSet unchangedIn(int segment) {
     return Optional.ofNullable(unchanged.get(segment))
         .map(BlockSet::toBitSet)
@@ -239,7 +245,11 @@ public final class FingerprintExchange implements AutoCloseable {
     return (int) pages.hash(hashes.of(block), 0, BlockHash.LENGTH);
   }
 
-  /** Records which blocks of a segment have changed and which are equal. Only a limited number of changed blocks is recorded, so a receiver cannot exhaust the sender's memory by claiming a large disk. */
+  /**
+   * Records which blocks of a segment have changed and which are equal. Only a limited number of
+   * changed blocks is recorded, so a receiver cannot exhaust the sender's memory by claiming a
+   * large disk.
+   */
   private void note(BlockSet replaced, BlockSet equal) {
     if (!replaced.isEmpty()
         && wantedBytes < OLD_BYTES_PER_CHANGED * newerBytes

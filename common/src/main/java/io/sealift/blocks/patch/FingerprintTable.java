@@ -76,7 +76,9 @@ public final class FingerprintTable implements AutoCloseable {
     Arrays.fill(key, (byte) 0);
   }
 
-  /** Estimates the size of the table's temporary file for {@code dataBytes} of disk data, in bytes. */
+  /**
+   * Estimates the size of the table's temporary file for {@code dataBytes} of disk data, in bytes.
+   */
   public static long bytesFor(long dataBytes) {
     return dataBytes / PageHasher.BYTES * (2 * PageHasher.PRINT_BYTES + 1);
   }
@@ -93,7 +95,10 @@ public final class FingerprintTable implements AutoCloseable {
     return reuse;
   }
 
-  /** Reads these blocks of the older version, and adds their fingerprints to the table. Threads may add different blocks concurrently.
+  /**
+   * Reads these blocks of the older version, and adds their fingerprints to the table. Threads may
+   * add different blocks concurrently.
+   *
    * @throws FailureException with {@code FILE_REFUSED} if the temporary file cannot be written
    */
   public void add(BlockSet blocks, DeltaBase older, StopSignal stop) throws FailureException {

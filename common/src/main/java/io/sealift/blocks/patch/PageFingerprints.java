@@ -17,7 +17,10 @@ final class PageFingerprints {
         * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
   }
 
-  /** Reads a block of the older version, and returns its encoded page fingerprints. Unreadable pages get no fingerprint.
+  /**
+   * Reads a block of the older version, and returns its encoded page fingerprints. Unreadable pages
+   * get no fingerprint.
+   *
    * @param plain a scratch buffer of one block's size; the caller must wipe it
    */
   static byte[] of(

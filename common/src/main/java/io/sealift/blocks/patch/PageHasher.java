@@ -11,14 +11,17 @@ import java.util.Arrays;
  * Fingerprints of the pages of a disk. File systems align files to pages, so equal files have equal
  * pages, wherever they are on the disk.
  *
- * <p>Equal fingerprints do not prove equal pages. So each rebuilt block is still verified against its hash. Safe for use by
- * many threads.
+ * <p>Equal fingerprints do not prove equal pages. So each rebuilt block is still verified against
+ * its hash. Safe for use by many threads.
  */
 public final class PageHasher {
   /** Size of a page in bytes. Only the last page of a disk may be shorter. */
   public static final int BYTES = 4096;
 
-  /** The length of a fingerprint or an anchor, in bytes. At this length, comparing two disks of 100 GiB yields about two collisions. Each collision only causes one block to be sent whole. */
+  /**
+   * The length of a fingerprint or an anchor, in bytes. At this length, comparing two disks of 100
+   * GiB yields about two collisions. Each collision only causes one block to be sent whole.
+   */
   static final int PRINT_BYTES = 6;
 
   /** The placeholder fingerprint for a page that is all zeros, incomplete or unknown. */
@@ -69,7 +72,10 @@ public final class PageHasher {
     return Arrays.equals(plain, page * BYTES, page * BYTES + bytes, ZEROS, 0, bytes);
   }
 
-  /** Returns the size of the given page in a buffer of {@code length} bytes. Only the last page can be short. */
+  /**
+   * Returns the size of the given page in a buffer of {@code length} bytes. Only the last page can
+   * be short.
+   */
   static int lengthOf(int page, int length) {
     return Math.min(BYTES, length - page * BYTES);
   }

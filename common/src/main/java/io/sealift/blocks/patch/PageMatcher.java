@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Finds the content of new blocks in an older version: first as whole pages, and then at any offset. Needs only the older version's fingerprints, not its data. Confined to one thread. */
+/**
+ * Finds the content of new blocks in an older version: first as whole pages, and then at any
+ * offset. Needs only the older version's fingerprints, not its data. Confined to one thread.
+ */
 final class PageMatcher {
   private final DeltaBaseIndex older;
   private final DeltaBaseIndex.Search search;
@@ -20,7 +23,10 @@ final class PageMatcher {
    */
   private final long[] equal;
 
-  /** For each new page without an exact match: the number of an old page with the same anchor, or -1. */
+  /**
+   * For each new page without an exact match: the number of an old page with the same anchor, or
+   * -1.
+   */
   private final long[] similar;
 
   private final List<PatchInstruction> steps = new ArrayList<>();

@@ -12,8 +12,7 @@ import java.util.Queue;
 
 /**
  * Limits how many patch windows are made or applied at once, because each needs much memory and a
- * whole processor. Waiting callers get buffers in FIFO order. Safe for use by many
- * threads.
+ * whole processor. Waiting callers get buffers in FIFO order. Safe for use by many threads.
  */
 public final class PatchBufferPool {
   private final int count;
@@ -21,7 +20,10 @@ public final class PatchBufferPool {
   private final Map<PatchBuffers, StopSignal> lent = new HashMap<>();
   private final Queue<Thread> waiting = new ArrayDeque<>();
 
-  /** Creates a pool with one set of buffers per processor, or fewer if they would exceed {@code memoryBytes}. */
+  /**
+   * Creates a pool with one set of buffers per processor, or fewer if they would exceed {@code
+   * memoryBytes}.
+   */
   public PatchBufferPool(long memoryBytes) {
     this.count =
         (int)

@@ -21,7 +21,8 @@ import java.util.stream.LongStream;
  *
  * @param pages the index of the older version's pages; empty without an older version. The windows
  *     are then only compressed
- * @param bytes the older version's data, if the sender has it. Similar old pages serve as the zstd dictionary, which keeps the patch small for slightly changed files
+ * @param bytes the older version's data, if the sender has it. Similar old pages serve as the zstd
+ *     dictionary, which keeps the patch small for slightly changed files
  */
 public record PatchEncoder(
     Disk newer, Optional<DeltaBaseIndex> pages, DeltaBase bytes, StopSignal stop) {
@@ -37,7 +38,10 @@ public record PatchEncoder(
     void accept(PatchWindow unit) throws FailureException;
   }
 
-  /** Encodes these non-zero blocks as patch windows. Skips a block if it is unchanged from the older version, or if patching would not reduce its size.
+  /**
+   * Encodes these non-zero blocks as patch windows. Skips a block if it is unchanged from the older
+   * version, or if patching would not reduce its size.
+   *
    * @param sink receives the patch windows, after the borrowed buffers have been returned
    * @throws FailureException if the newer disk or the index cannot be read, the older disk's store
    *     or key service has an outage, the work is stopped, or the sink fails
@@ -90,7 +94,10 @@ public record PatchEncoder(
     return plain.array();
   }
 
-  /** Searches the older version for the content of the window's blocks. The blocks are matched together, because moved data crosses block boundaries. */
+  /**
+   * Searches the older version for the content of the window's blocks. The blocks are matched
+   * together, because moved data crosses block boundaries.
+   */
   private List<PatchWindowBuilder.Block> search(BlockSet window, byte[] plain)
       throws FailureException {
     int length = (int) window.bytes();

@@ -23,7 +23,10 @@ record PatchInstruction(int length, long from) {
     return new PatchInstruction(bytes, isCopy() ? from + offset : from);
   }
 
-  /** Appends this instruction to the list, merging it with the list's last instruction if the two are contiguous. */
+  /**
+   * Appends this instruction to the list, merging it with the list's last instruction if the two
+   * are contiguous.
+   */
   void addTo(List<PatchInstruction> steps) {
     int last = steps.size() - 1;
     if (last >= 0 && steps.get(last).slice(steps.get(last).length, length).equals(this)) {

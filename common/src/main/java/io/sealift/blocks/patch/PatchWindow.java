@@ -14,7 +14,10 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
 public record PatchWindow(BlockSet blocks, byte[] bytes) {
-  /** The maximum number of plain bytes that one patch window produces: 16 blocks of the default size. */
+  /**
+   * The maximum number of plain bytes that one patch window produces: 16 blocks of the default
+   * size.
+   */
   public static final int MAX_PLAIN_BYTES = 8 << 20;
 
   /**
@@ -41,7 +44,10 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
    */
   private static final int PLAN_BYTES = 192 << 10;
 
-  /** Returns the maximum number of new bytes in a patch window. New bytes are those not copied from the older version. */
+  /**
+   * Returns the maximum number of new bytes in a patch window. New bytes are those not copied from
+   * the older version.
+   */
   static int maxNewBytes(SnapshotGeometry geometry) {
     return Math.max(NEW_BYTES, geometry.blockSizeBytes());
   }
@@ -51,7 +57,10 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
     return maxNewBytes(geometry) + PLAN_BYTES;
   }
 
-  /** Serializes this patch window: a bitmap of the blocks that it produces, followed by the patch data. */
+  /**
+   * Serializes this patch window: a bitmap of the blocks that it produces, followed by the patch
+   * data.
+   */
   public byte[] encode() {
     byte[] bitmap = blocks.encode();
     return ByteBuffer.allocate(bitmap.length + bytes.length).put(bitmap).put(bytes).array();

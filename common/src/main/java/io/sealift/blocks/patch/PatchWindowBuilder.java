@@ -16,7 +16,10 @@ import java.util.TreeSet;
 
 /** A patch window that grows block by block, until it is compressed. Confined to one thread. */
 final class PatchWindowBuilder {
-  /** The zstd level for patches. Level 3 would be twice as fast, but its patches are 10 % larger. Size matters more, because a patch is compressed once and sent to many sites. */
+  /**
+   * The zstd level for patches. Level 3 would be twice as fast, but its patches are 10 % larger.
+   * Size matters more, because a patch is compressed once and sent to many sites.
+   */
   private static final int LEVEL = 9;
 
   /**

@@ -8,7 +8,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The header of a {@link PatchWindow}, with the instructions that rebuild its blocks. All numbers are encoded as LEB128. A <em>run</em> is a byte range of the older version. Its <em>distance</em> is its offset from the end of the previous run, with the sign in the lowest bit.
+/**
+ * The header of a {@link PatchWindow}, with the instructions that rebuild its blocks. All numbers
+ * are encoded as LEB128. A <em>run</em> is a byte range of the older version. Its <em>distance</em>
+ * is its offset from the end of the previous run, with the sign in the lowest bit.
+ *
  * <pre>
  * unit       = runs ‖ dictionary ‖ steps ‖ length of the frame ‖ zstd frame ‖ zeros
  * dictionary = for each run: bytes ‖ distance

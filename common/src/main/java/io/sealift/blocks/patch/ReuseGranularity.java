@@ -7,6 +7,9 @@ public enum ReuseGranularity {
    * not match, so with shorter pieces it could guess the older version byte by byte.
    */
   WHOLE_PAGES,
-  /** A patch may copy any byte range of the older version. Use this only if the sender is allowed to read the older version. */
+  /**
+   * A patch may copy any byte range of the older version. Use this only if the sender is allowed to
+   * read the older version.
+   */
   ANY_BYTES
 }

@@ -2,10 +2,10 @@ package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -104,7 +104,7 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
     BlockSet blocks = blocks(disk.geometry());
     BlockHashes hashes = channel.receiveHashes(disk.geometry(), segment);
     disk.require(hashes);
-    try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
+    try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(disk.geometry().blockSizeBytes())) {
       for (int block : blocks.numbers()) {
         var unused =
             channel.receiveBlock(

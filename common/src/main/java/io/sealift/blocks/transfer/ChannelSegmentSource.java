@@ -2,7 +2,7 @@ package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.FingerprintResponder;
 import io.sealift.blocks.patch.PageHasher;
@@ -19,7 +19,10 @@ import io.sealift.protocol.message.MessageFormatException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Receives a segment's blocks from the peer of a {@link SealedChannel}. The peer is a user's client during an import, and an agent during an export. Confined to one thread. */
+/**
+ * Receives a segment's blocks from the peer of a {@link SealedChannel}. The peer is a user's client
+ * during an import, and an agent during an export. Confined to one thread.
+ */
 public final class ChannelSegmentSource implements SegmentSource {
   private final SealedChannel channel;
   private final BlockHashes hashes;
@@ -48,7 +51,11 @@ public final class ChannelSegmentSource implements SegmentSource {
     this.hashes = channel.receiveHashes(geometry, segment);
   }
 
-  /** Requests the missing blocks as a patch, which may not cover all of them. Use this only if the sender is allowed to read the older version: the sender learns that version's fingerprints, and the patch can refer to any of its bytes.
+  /**
+   * Requests the missing blocks as a patch, which may not cover all of them. Use this only if the
+   * sender is allowed to read the older version: the sender learns that version's fingerprints, and
+   * the patch can refer to any of its bytes.
+   *
    * @param applying the stop signal to check while a patch window is applied
    * @throws FailureException with {@code UNSUPPORTED} if the sender violates the protocol, or with
    *     {@code TRANSFER_CORRUPT} if a message was altered
@@ -81,7 +88,10 @@ public final class ChannelSegmentSource implements SegmentSource {
     }
   }
 
-  /** Returns the next patch window, or empty at the end of the patch. Answers the sender's fingerprint requests while waiting. */
+  /**
+   * Returns the next patch window, or empty at the end of the patch. Answers the sender's
+   * fingerprint requests while waiting.
+   */
   private Optional<PatchWindow> nextUnit(FingerprintResponder answers)
       throws FailureException, MessageFormatException {
     SnapshotGeometry geometry = hashes.blocks().geometry();
@@ -133,8 +143,12 @@ public final class ChannelSegmentSource implements SegmentSource {
     return all;
   }
 
-  /** Wraps the reader so that it counts a block's transferred bytes before the block is written. The writer saves this count with the block, so that an interrupted transfer can resume with the right total. */
-  private CheckedBlock.FrameReader counted(CheckedBlock.FrameReader frame) {
+  /**
+   * Wraps the reader so that it counts a block's transferred bytes before the block is written. The
+   * writer saves this count with the block, so that an interrupted transfer can resume with the
+   * right total.
+   */
+  private VerifiedBlockBuffer.FrameReader counted(VerifiedBlockBuffer.FrameReader frame) {
     return into -> {
       int length = frame.readInto(into);
       meter.transferred(length);

@@ -9,7 +9,11 @@ import java.util.concurrent.TimeUnit;
  * saves time if the link is slower than encoding and applying it. Safe for use by many threads.
  */
 public final class LinkSpeedEstimator {
-  /** The threshold for a fast link, in bytes per second per connection. A fast link gets whole blocks instead of a patch. For comparison, one CPU core decrypts, compresses and encrypts at about four times this rate. */
+  /**
+   * The threshold for a fast link, in bytes per second per connection. A fast link gets whole
+   * blocks instead of a patch. For comparison, one CPU core decrypts, compresses and encrypts at
+   * about four times this rate.
+   */
   public static final long FAST = 32_000_000;
 
   /** The minimum duration of a valid speed measurement. Shorter ones mostly reflect CPU load. */

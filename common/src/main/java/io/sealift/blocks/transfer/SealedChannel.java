@@ -21,9 +21,9 @@ import java.util.function.LongConsumer;
  * Carries the messages of one upload or one download, in both directions. Every message is
  * encrypted and authenticated, including refusals.
  *
- * <p>On the wire, a message consists of its kind (1 byte), its length (4 bytes), its ciphertext and its tag. The
- * associated data is the first 5 bytes, and then the block's number (4 bytes, 0 for other kinds).
- * Confined to one thread.
+ * <p>On the wire, a message consists of its kind (1 byte), its length (4 bytes), its ciphertext and
+ * its tag. The associated data is the first 5 bytes, and then the block's number (4 bytes, 0 for
+ * other kinds). Confined to one thread.
  */
 public final class SealedChannel implements AutoCloseable {
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
@@ -56,7 +56,10 @@ public final class SealedChannel implements AutoCloseable {
      */
     void write(ByteBuffer frame) throws FailureException;
 
-    /** Reads exactly {@code length} bytes. While blocked, it polls {@code waiting}, which may send keep-alives on this connection.
+    /**
+     * Reads exactly {@code length} bytes. While blocked, it polls {@code waiting}, which may send
+     * keep-alives on this connection.
+     *
      * @throws FailureException if the connection ends or times out, or {@code waiting} throws it
      */
     void read(byte[] into, int length, StopSignal waiting) throws FailureException;

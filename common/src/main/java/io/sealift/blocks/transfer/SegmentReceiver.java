@@ -2,9 +2,9 @@ package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.LocalBlockSource;
 import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.PatchApplier;
 import io.sealift.blocks.patch.PatchBuffers;
 import io.sealift.blocks.patch.PatchWindow;
@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects all blocks of one segment, for a copy, an import or an export. The caller tries these methods in order, cheapest first:
+ * Collects all blocks of one segment, for a copy, an import or an export. The caller tries these
+ * methods in order, cheapest first:
  *
  * <ol>
  *   <li>{@link #take}: blocks of an interrupted attempt, and equal blocks of the older version.
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #fetch}: whole blocks.
  * </ol>
  *
- * <p>Each block is checked against its hash before it is written. A reused or patched block that does not match stays missing. If a whole block does not match, the transfer fails with {@code
+ * <p>Each block is checked against its hash before it is written. A reused or patched block that
+ * does not match stays missing. If a whole block does not match, the transfer fails with {@code
  * DIGEST_MISMATCH}.
  *
  * <p>Several threads may get different blocks at once, each from its own source. They use the
@@ -35,16 +37,22 @@ import org.slf4j.LoggerFactory;
 public final class SegmentReceiver {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentReceiver.class);
 
-  /** The number of slow measurements needed before a link counts as slow. One is not enough, because a busy CPU can delay a block. */
+  /**
+   * The number of slow measurements needed before a link counts as slow. One is not enough, because
+   * a busy CPU can delay a block.
+   */
   private static final int MEASUREMENTS = 2;
 
   private final BlockHashes hashes;
   private final BlockSet blocks;
   private final SegmentWriter writer;
-  private final CheckedBlock buffer;
+  private final VerifiedBlockBuffer buffer;
   private final StopSignal stop;
 
-  /** The blocks written so far. The set has a separate lock, so that a thread that applies a patch window does not block other threads from picking their next blocks. */
+  /**
+   * The blocks written so far. The set has a separate lock, so that a thread that applies a patch
+   * window does not block other threads from picking their next blocks.
+   */
   private final BitSet written = new BitSet();
 
   /**
@@ -53,7 +61,7 @@ public final class SegmentReceiver {
    * @param buffer the caller must wipe it afterwards
    */
   public SegmentReceiver(
-      BlockHashes hashes, SegmentWriter writer, CheckedBlock buffer, StopSignal stop) {
+      BlockHashes hashes, SegmentWriter writer, VerifiedBlockBuffer buffer, StopSignal stop) {
     this.hashes = hashes;
     this.blocks = hashes.blocks();
     this.writer = writer;
@@ -88,8 +96,8 @@ public final class SegmentReceiver {
   /**
    * Returns whether the missing blocks should come as a patch.
    *
-   * @param way the send mode chosen so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the
-   *     link
+   * @param way the send mode chosen so far. If it is {@code UNKNOWN}, some blocks are fetched to
+   *     measure the link
    * @throws FailureException as {@link SegmentSource#fetch} does, while the link is measured
    */
   public boolean wantsPatch(
@@ -184,7 +192,7 @@ public final class SegmentReceiver {
     }
   }
 
-  private synchronized void accept(int block, CheckedBlock.FrameReader frame)
+  private synchronized void accept(int block, VerifiedBlockBuffer.FrameReader frame)
       throws FailureException {
     buffer.load(hashes, block, frame);
     write();

@@ -34,8 +34,12 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchS
     void transferred(long bytes);
   }
 
-  /** Sends the segment's block hashes, and then serves the receiver's requests until it has all blocks. Returns the receiver's last message.
-   * @param transfer the transfer mode; if it forbids compression, no patch is sent, and all blocks are sent uncompressed
+  /**
+   * Sends the segment's block hashes, and then serves the receiver's requests until it has all
+   * blocks. Returns the receiver's last message.
+   *
+   * @param transfer the transfer mode; if it forbids compression, no patch is sent, and all blocks
+   *     are sent uncompressed
    * @throws RefusedByPeerException if the receiver refuses the transfer
    * @throws FailureException with {@code UNSUPPORTED} if the receiver violates the protocol, or
    *     with {@code TRANSFER_CORRUPT} if a message was altered

@@ -1,10 +1,13 @@
 package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.FailureException;
 
-/** A receiver's connection to the sender of a segment. The data that it returns is authenticated, but not yet verified against the digest. Confined to one thread. */
+/**
+ * A receiver's connection to the sender of a segment. The data that it returns is authenticated,
+ * but not yet verified against the digest. Confined to one thread.
+ */
 @FunctionalInterface
 public interface SegmentSource {
 
@@ -19,10 +22,12 @@ public interface SegmentSource {
   /** Takes blocks that have arrived. */
   @FunctionalInterface
   interface BlockConsumer {
-    /** Decrypts, verifies and stores a block. If any step fails, nothing is stored.
+    /**
+     * Decrypts, verifies and stores a block. If any step fails, nothing is stored.
+     *
      * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash,
      *     or with the code of the failed read or write
      */
-    void accept(int block, CheckedBlock.FrameReader frame) throws FailureException;
+    void accept(int block, VerifiedBlockBuffer.FrameReader frame) throws FailureException;
   }
 }

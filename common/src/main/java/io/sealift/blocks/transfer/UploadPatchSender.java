@@ -15,7 +15,11 @@ import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Creates the patch windows for the import of one disk. The first thread that needs a patch runs the fingerprint exchange with the agent, while the other threads wait for the result. Safe for use by many threads. */
+/**
+ * Creates the patch windows for the import of one disk. The first thread that needs a patch runs
+ * the fingerprint exchange with the agent, while the other threads wait for the result. Safe for
+ * use by many threads.
+ */
 public final class UploadPatchSender implements AutoCloseable {
   private final FingerprintExchange survey;
   private final FingerprintExchange.NewerHashes hashes;

@@ -7,8 +7,8 @@ import io.sealift.model.release.NewerFormatDetector;
 import java.util.HexFormat;
 
 /**
- * A hash that identifies the plain bytes of one disk. It does not depend on the file format, the region, the key or
- * compression. {@code docs/reference/formats.md} defines it.
+ * A hash that identifies the plain bytes of one disk. It does not depend on the file format, the
+ * region, the key or compression. {@code docs/reference/formats.md} defines it.
  *
  * @param value {@code sld1-} and 64 lower-case hexadecimal digits
  */

@@ -46,7 +46,11 @@ public record DiskSketch(long pages, String samples) {
     return HexFormat.fromHexDigits(samples, number * DIGITS, (number + 1) * DIGITS);
   }
 
-  /** Estimates the fraction (0 to 1) of this disk's data that is also on the other disk. One standard deviation is subtracted, so that a much larger disk with a few chance matches does not outrank a truly similar disk. */
+  /**
+   * Estimates the fraction (0 to 1) of this disk's data that is also on the other disk. One
+   * standard deviation is subtracted, so that a much larger disk with a few chance matches does not
+   * outrank a truly similar disk.
+   */
   public double shareIn(DiskSketch other) {
     int used = 0;
     int equal = 0;

@@ -11,8 +11,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A hash that identifies an image's content: the plain bytes of all its disks, in order. It is not the SHA-256 of a file,
- * so it has its own prefix. {@code docs/reference/formats.md} defines it.
+ * A hash that identifies an image's content: the plain bytes of all its disks, in order. It is not
+ * the SHA-256 of a file, so it has its own prefix. {@code docs/reference/formats.md} defines it.
  *
  * @param value {@code sl1-} and 64 lower-case hexadecimal digits
  */

@@ -22,7 +22,10 @@ public final class NewerFormatDetector {
         : Optional.empty();
   }
 
-  /** Throws if the text's prefix shows a newer format version than {@code known}. Meant for constructors that cannot throw a checked exception.
+  /**
+   * Throws if the text's prefix shows a newer format version than {@code known}. Meant for
+   * constructors that cannot throw a checked exception.
+   *
    * @throws IllegalArgumentException with a {@link NewerReleaseException} as its cause
    */
   public static void refuse(String text, String known) {

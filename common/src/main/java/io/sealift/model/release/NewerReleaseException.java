@@ -6,11 +6,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Thrown when only a newer release of Sealift can use a message or a file. This indicates neither corruption nor an attack, so nothing may repair, replace or delete the data. The exception's text is meant to be
- * appended to the name of the data: "needs Sealift 0.2.0, not 0.1.0".
+ * Thrown when only a newer release of Sealift can use a message or a file. This indicates neither
+ * corruption nor an attack, so nothing may repair, replace or delete the data. The exception's text
+ * is meant to be appended to the name of the data: "needs Sealift 0.2.0, not 0.1.0".
  */
 public final class NewerReleaseException extends IOException {
-  /** The HTTP status that an agent returns if either it or its peer needs a newer Sealift release. */
+  /**
+   * The HTTP status that an agent returns if either it or its peer needs a newer Sealift release.
+   */
   public static final int HTTP_STATUS = 426;
 
   private final transient Optional<ReleaseNumber> needed;

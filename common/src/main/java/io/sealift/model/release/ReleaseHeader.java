@@ -5,7 +5,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP header in which clients and servers state their Sealift release, so that a newer release can adapt to an older peer. A server sends the header only if the request had it, which hides the release from port scanners. The value is unauthenticated, so it may affect the wording of an error, but never whether a request is accepted. */
+/**
+ * The HTTP header in which clients and servers state their Sealift release, so that a newer release
+ * can adapt to an older peer. A server sends the header only if the request had it, which hides the
+ * release from port scanners. The value is unauthenticated, so it may affect the wording of an
+ * error, but never whether a request is accepted.
+ */
 public final class ReleaseHeader {
   public static final String NAME = "sealift-release";
   public static final String OWN = ProgramRelease.CURRENT.version().text();

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A Sealift release number, such as {@code 0.1.0} or {@code 0.2.0-rc1}. It doubles as the protocol version, so an incompatibility error can name the release to install. Its text is safe to print. */
+/**
+ * A Sealift release number, such as {@code 0.1.0} or {@code 0.2.0-rc1}. It doubles as the protocol
+ * version, so an incompatibility error can name the release to install. Its text is safe to print.
+ */
 public record ReleaseNumber(@JsonValue String text) {
   private static final Pattern FORM =
       Pattern.compile("[0-9]{1,6}(\\.[0-9]{1,6}){2}(-[A-Za-z0-9.]{1,20})?");

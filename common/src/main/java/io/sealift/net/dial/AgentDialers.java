@@ -7,7 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates dialers for the control port and the block port of an agent, which may have several addresses. The block port has no TLS, so it is dialed only at the address at which the control port has authenticated the agent.
+/**
+ * Creates dialers for the control port and the block port of an agent, which may have several
+ * addresses. The block port has no TLS, so it is dialed only at the address at which the control
+ * port has authenticated the agent.
+ *
  * @param first the control port at the agent's first address
  */
 public record AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
@@ -22,7 +26,9 @@ public record AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
     return Dialer.of(all);
   }
 
-  /** Returns a dialer for the agent's block port.
+  /**
+   * Returns a dialer for the agent's block port.
+   *
    * @param proved the route of a TLS connection to the control port
    * @param announced the block port number that the agent announced for its first address
    */

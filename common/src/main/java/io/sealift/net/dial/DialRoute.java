@@ -32,7 +32,10 @@ public record DialRoute(
     return of(endpoint, proxy);
   }
 
-  /** Returns one route for each address. If there are both IPv4 and IPv6 addresses, the first two routes use different families, because often a whole family is broken. */
+  /**
+   * Returns one route for each address. If there are both IPv4 and IPv6 addresses, the first two
+   * routes use different families, because often a whole family is broken.
+   */
   List<DialRoute> at(InetAddress... addresses) {
     List<InetAddress> order = new ArrayList<>(List.of(addresses));
     order.stream()

@@ -18,7 +18,9 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Opens connections to one server, on the first of its routes that works. If all routes fail, it reports the error for the server's first address, because the user recognizes that address. Safe for use by many threads.
+ * Opens connections to one server, on the first of its routes that works. If all routes fail, it
+ * reports the error for the server's first address, because the user recognizes that address. Safe
+ * for use by many threads.
  *
  * <p>The same private IP address can belong to different machines in different networks. So connect
  * to a server with several endpoints by TLS first, and then reach its plain ports on the verified
@@ -48,18 +50,24 @@ public record Dialer(List<DialRoute> ways) {
         endpoints.stream().map(each -> DialRoute.of(each, Optional.empty())).toList());
   }
 
-  /** Returns a dialer for a URL's server. If a proxy applies to the URL, only the proxy is used. For plain HTTP, the dialer connects to the proxy itself and opens no tunnel.
+  /**
+   * Returns a dialer for a URL's server. If a proxy applies to the URL, only the proxy is used. For
+   * plain HTTP, the dialer connects to the proxy itself and opens no tunnel.
+   *
    * @throws IOException if the proxy setting is malformed
    */
-  public static Dialer of(URI url, Proxies proxies) throws IOException {
+  public static Dialer of(URI url, ProxySettings proxies) throws IOException {
     Optional<HttpProxy> proxy = proxies.proxyFor(url);
     return proxy.isPresent() && !url.getScheme().equals("https")
         ? of(proxy.get().endpoint())
         : new Dialer(List.of(DialRoute.of(Urls.server(url), proxy)));
   }
 
-  /** Returns a dialer that falls back to the configured proxy. Direct routes are tried first, because a host must be able to reach its own site without the proxy. */
-  public Dialer orThrough(Proxies proxies) {
+  /**
+   * Returns a dialer that falls back to the configured proxy. Direct routes are tried first,
+   * because a host must be able to reach its own site without the proxy.
+   */
+  public Dialer orThrough(ProxySettings proxies) {
     List<DialRoute> all = new ArrayList<>(ways);
     try {
       for (DialRoute way : ways) {
@@ -75,7 +83,10 @@ public record Dialer(List<DialRoute> ways) {
     return new Dialer(all);
   }
 
-  /** Returns a dialer that also tries the loopback address, in case the server runs on this machine. Its public address may not work from here, because many routers lack hairpin NAT. */
+  /**
+   * Returns a dialer that also tries the loopback address, in case the server runs on this machine.
+   * Its public address may not work from here, because many routers lack hairpin NAT.
+   */
   public Dialer orThisMachine() {
     DialRoute own = DialRoute.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
     return Loopback.isLoopback(endpoint().host())
@@ -83,7 +94,10 @@ public record Dialer(List<DialRoute> ways) {
         : new Dialer(Stream.concat(ways.stream(), Stream.of(own)).toList());
   }
 
-  /** Returns the server's first endpoint. It appears in error messages, and TLS verifies its host name on every route. */
+  /**
+   * Returns the server's first endpoint. It appears in error messages, and TLS verifies its host
+   * name on every route.
+   */
   public Endpoint endpoint() {
     return ways.get(0).endpoint();
   }

@@ -26,10 +26,16 @@ import java.util.concurrent.TimeUnit;
 final class HappyEyeballs {
   private static final Duration HEAD_START = Duration.ofMillis(250);
 
-  /** How long to wait before trying another address, once one address has accepted the TCP connection. That address is most likely right, and a parallel TLS handshake would slow it down. */
+  /**
+   * How long to wait before trying another address, once one address has accepted the TCP
+   * connection. That address is most likely right, and a parallel TLS handshake would slow it down.
+   */
   private static final Duration HANDSHAKE_HEAD_START = Duration.ofMillis(1500);
 
-  /** The minimum timeout for opening a tunnel through a proxy. It overrides a shorter connect timeout, because the proxy must first resolve the name and connect to the server. */
+  /**
+   * The minimum timeout for opening a tunnel through a proxy. It overrides a shorter connect
+   * timeout, because the proxy must first resolve the name and connect to the server.
+   */
   private static final int LEAST_TUNNEL_MILLIS = 5_000;
 
   private static final int POLL_MILLIS = 50;
@@ -149,7 +155,10 @@ final class HappyEyeballs {
     }
   }
 
-  /** Records a failed connection attempt. If a host name has several addresses, an error that occurred after connecting is preferred, because it is the most informative. */
+  /**
+   * Records a failed connection attempt. If a host name has several addresses, an error that
+   * occurred after connecting is preferred, because it is the most informative.
+   */
   private void failed(DialRoute way, IOException cause, boolean isAccepted) {
     String reason =
         cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());

@@ -25,14 +25,17 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
         Optional.ofNullable(url.getRawUserInfo()).map(Urls::credentials).map(Urls::basic));
   }
 
-  /** Opens an HTTP CONNECT tunnel to the target, on a socket that is connected to this proxy. The proxy resolves the target's host name. */
+  /**
+   * Opens an HTTP CONNECT tunnel to the target, on a socket that is connected to this proxy. The
+   * proxy resolves the target's host name.
+   */
   void tunnel(Socket socket, Endpoint target) throws IOException {
     String login = authorization.map(value -> "Proxy-Authorization: " + value + "\r\n").orElse("");
     String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + login + "\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     int status = readStatus(socket.getInputStream());
     if (status == 407) {
-      throw new ProxyException("%s (proxy %s)".formatted(Proxies.REFUSED, this), true);
+      throw new ProxyException("%s (proxy %s)".formatted(ProxySettings.REFUSED, this), true);
     }
     if (status >= 500) {
       throw failure(target, "status " + status);

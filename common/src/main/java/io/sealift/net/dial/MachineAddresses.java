@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Finds the addresses at which other machines may reach this machine, without sending network traffic. */
+/**
+ * Finds the addresses at which other machines may reach this machine, without sending network
+ * traffic.
+ */
 public final class MachineAddresses {
   /**
    * Matches the interfaces of local container and VM networks. They are skipped, because their

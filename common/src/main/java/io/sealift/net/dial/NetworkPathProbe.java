@@ -42,9 +42,11 @@ import javax.net.ssl.X509TrustManager;
  * blamed only if this works quickly, and the large request then stalls again. A slow or hung server
  * does not behave like that.
  *
- * @param tls a socket factory that trusts the expected server; empty for a port without TLS. Kafka answers only a client
- *     with a certificate, and others get the fault {@link Cause#NOT_ADMITTED}.
- * @param timeout the timeout for connecting and for each response; probing a faulty path takes about twice as long
+ * @param tls a socket factory that trusts the expected server; empty for a port without TLS. Kafka
+ *     answers only a client with a certificate, and others get the fault {@link
+ *     Cause#NOT_ADMITTED}.
+ * @param timeout the timeout for connecting and for each response; probing a faulty path takes
+ *     about twice as long
  */
 public record NetworkPathProbe(
     Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls, Duration timeout) {
@@ -59,7 +61,10 @@ public record NetworkPathProbe(
    */
   private static final int UNUSED_PORT = 4;
 
-  /** The deadline for a whole probe connection, as a multiple of the timeout. It applies even if bytes still trickle in. */
+  /**
+   * The deadline for a whole probe connection, as a multiple of the timeout. It applies even if
+   * bytes still trickle in.
+   */
   private static final int MAX_TIMEOUTS = 3;
 
   private static final NetworkPathFault STALLED =
@@ -69,7 +74,10 @@ public record NetworkPathProbe(
     this(server, kind, tls, TIMEOUT);
   }
 
-  /** Probes each address of the server. Returns empty if any address works. Otherwise returns the fault of the probe that came closest to succeeding. */
+  /**
+   * Probes each address of the server. Returns empty if any address works. Otherwise returns the
+   * fault of the probe that came closest to succeeding.
+   */
   public Optional<NetworkPathFault> fault() {
     try {
       return fault(List.of(InetAddress.getAllByName(server.host())));

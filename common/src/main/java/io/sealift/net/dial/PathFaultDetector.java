@@ -23,7 +23,11 @@ public final class PathFaultDetector {
 
   private PathFaultDetector() {}
 
-  /** Probes the network path to the server, and returns the fault if it finds one. Uses the last working route, or else the first route, and may take 15 seconds. Returns empty for a loopback address or a route through a proxy. */
+  /**
+   * Probes the network path to the server, and returns the fault if it finds one. Uses the last
+   * working route, or else the first route, and may take 15 seconds. Returns empty for a loopback
+   * address or a route through a proxy.
+   */
   public static Optional<NetworkPathFault> of(
       Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
     DialRoute way = server.lastRoute().orElse(server.ways().get(0));
@@ -44,7 +48,8 @@ public final class PathFaultDetector {
   /**
    * Checks whether a fault of the network path has caused a failure.
    *
-   * @throws IOException if a fault is found; it is an {@code SSLException} if {@code failure} is an {@code SSLException}
+   * @throws IOException if a fault is found; it is an {@code SSLException} if {@code failure} is an
+   *     {@code SSLException}
    */
   public static void requireNone(
       Exception failure, Dialer server, PortKind kind, Optional<SSLSocketFactory> tls)

@@ -41,14 +41,20 @@ public enum PortKind {
   private static final short METADATA_VERSION = 12;
   private static final int CORRELATION = 0x5ea11f7;
 
-  /** The number of made-up topic ids that pad the Metadata request of a large Kafka probe. Each adds 18 bytes to the request, and 26 to the response. */
+  /**
+   * The number of made-up topic ids that pad the Metadata request of a large Kafka probe. Each adds
+   * 18 bytes to the request, and 26 to the response.
+   */
   private static final int UNKNOWN_TOPICS = 110;
 
   public String probeResponse() {
     return PADDING + "\nSealift " + name() + "\n";
   }
 
-  /** Sends one probe request. Returns empty if the expected kind of server responds, and otherwise a description of the unexpected response. */
+  /**
+   * Sends one probe request. Returns empty if the expected kind of server responds, and otherwise a
+   * description of the unexpected response.
+   */
   Optional<String> ask(Socket socket, Endpoint server, boolean isLarge) throws IOException {
     return this == KAFKA ? askKafka(socket, isLarge) : askHttp(socket, server, isLarge);
   }

@@ -2,7 +2,10 @@ package io.sealift.net.dial;
 
 import java.io.IOException;
 
-/** Thrown when a connection through an HTTP proxy cannot be established. The message names the proxy, the port and a remedy. */
+/**
+ * Thrown when a connection through an HTTP proxy cannot be established. The message names the
+ * proxy, the port and a remedy.
+ */
 public final class ProxyException extends IOException {
   private static final long serialVersionUID = 1L;
 

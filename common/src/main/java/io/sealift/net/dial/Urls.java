@@ -39,7 +39,9 @@ public final class Urls {
     return "https".equals(url.getScheme()) ? 443 : 80;
   }
 
-  /** Percent-decodes a URL's path or credentials. A plus sign is not turned into a space.
+  /**
+   * Percent-decodes a URL's path or credentials. A plus sign is not turned into a space.
+   *
    * @throws IllegalArgumentException if an escape is malformed
    */
   public static String decoded(String text) {

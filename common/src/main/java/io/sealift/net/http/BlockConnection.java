@@ -27,9 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A full-duplex HTTP/1.1 connection to an agent's block port. It replaces the JDK's HTTP client, which needs several times as much CPU time per byte.
+ * A full-duplex HTTP/1.1 connection to an agent's block port. It replaces the JDK's HTTP client,
+ * which needs several times as much CPU time per byte.
  *
- * <p>The stop signal, an interrupt or a timeout ends any wait. All connection errors are reported as {@code SOURCE_UNREACHABLE}. Confined to one thread at a time.
+ * <p>The stop signal, an interrupt or a timeout ends any wait. All connection errors are reported
+ * as {@code SOURCE_UNREACHABLE}. Confined to one thread at a time.
  */
 public final class BlockConnection implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockConnection.class);
@@ -137,7 +139,9 @@ public final class BlockConnection implements AutoCloseable {
     return String.join(LINE_END, lines) + LINE_END + LINE_END;
   }
 
-  /** Sends the {@linkplain #head request line and headers} of one or more requests.
+  /**
+   * Sends the {@linkplain #head request line and headers} of one or more requests.
+   *
    * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
    */
   public void send(String heads, StopSignal stop) throws FailureException {
@@ -189,7 +193,9 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Reads the status line and headers of the next response. Read the previous body first.
+  /**
+   * Reads the status line and headers of the next response. Read the previous body first.
+   *
    * @throws FailureException with {@code SOURCE_UNREACHABLE} if no valid head arrives in time
    */
   public ResponseHead readHead(StopSignal stop) throws FailureException {

@@ -42,7 +42,10 @@ public final class HttpCall implements AutoCloseable {
   /** The deadline for reading a whole response body, as a multiple of the read timeout. */
   private static final int MAX_ROUNDS = 15;
 
-  /** The minimum number of bytes that a download must receive per timeout period. With fewer, it counts as stalled. */
+  /**
+   * The minimum number of bytes that a download must receive per timeout period. With fewer, it
+   * counts as stalled.
+   */
   private static final int LEAST_BYTES = 1 << 10;
 
   private final String method;
@@ -126,8 +129,11 @@ public final class HttpCall implements AutoCloseable {
     return answer;
   }
 
-  /** Sends the request, and waits for the response headers. The caller must close the call.
-   * @throws IOException if connecting fails, or the headers time out, are malformed or are truncated
+  /**
+   * Sends the request, and waits for the response headers. The caller must close the call.
+   *
+   * @throws IOException if connecting fails, or the headers time out, are malformed or are
+   *     truncated
    */
   public void open() throws IOException, InterruptedException {
     reach = timeout;
@@ -166,7 +172,10 @@ public final class HttpCall implements AutoCloseable {
     return header("Transfer-Encoding").equalsIgnoreCase("chunked");
   }
 
-  /** Reads the next bytes of the body into the array. Returns an empty buffer at the end of the body, even if fewer than {@link #length} bytes have arrived.
+  /**
+   * Reads the next bytes of the body into the array. Returns an empty buffer at the end of the
+   * body, even if fewer than {@link #length} bytes have arrived.
+   *
    * @throws IOException if the body stalls, or a chunked body is malformed or cut
    */
   public ByteBuffer read(byte[] piece) throws IOException, InterruptedException {

@@ -2,7 +2,7 @@ package io.sealift.net.http;
 
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.HttpProxy;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.security.tls.SystemTrustStore;
 import java.io.IOException;
 import java.net.URI;
@@ -26,10 +26,13 @@ public record HttpTarget(
     this(dialer, Optional.of(trust), Optional.empty(), List.of(dialer, trust));
   }
 
-  /** Returns the target for a URL's server. If {@code trust} is empty, certificates are verified against the system's trust store.
+  /**
+   * Returns the target for a URL's server. If {@code trust} is empty, certificates are verified
+   * against the system's trust store.
+   *
    * @throws IOException if the URL's host or the proxy's address is malformed
    */
-  public static HttpTarget of(URI url, Optional<SSLSocketFactory> trust, Proxies proxies)
+  public static HttpTarget of(URI url, Optional<SSLSocketFactory> trust, ProxySettings proxies)
       throws IOException {
     Dialer dialer = Dialer.of(url, proxies);
     if (url.getScheme().equals("https")) {
@@ -39,7 +42,11 @@ public record HttpTarget(
     return new HttpTarget(dialer, Optional.empty(), proxy, List.of(dialer, proxy));
   }
 
-  /** Returns a copy of this target that uses the stricter TLS socket factory, and takes over the idle connections. The caller must have verified those connections' certificates, and must not use this target again. */
+  /**
+   * Returns a copy of this target that uses the stricter TLS socket factory, and takes over the
+   * idle connections. The caller must have verified those connections' certificates, and must not
+   * use this target again.
+   */
   public HttpTarget pinnedTo(SSLSocketFactory stricter) {
     return new HttpTarget(dialer, Optional.of(stricter), forwarder, poolKey);
   }

@@ -47,7 +47,10 @@ final class OkHttpSocketAdapter extends Socket {
     framingBytes = 0;
   }
 
-  /** Whether the server may have closed this connection as idle: it was reused, and no byte of the response has arrived. */
+  /**
+   * Whether the server may have closed this connection as idle: it was reused, and no byte of the
+   * response has arrived.
+   */
   boolean mayBeStale() {
     return requests > 1 && !hasResponse;
   }

@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class PinnedTlsClientCache {
     SSLSocketFactory trust =
         clients.get(
             agent.certificateSha256(),
-            sha256 -> LeafCertificateTrust.pinned(sha256, own).getSocketFactory());
+            sha256 -> LeafCertificateChecker.pinned(sha256, own).getSocketFactory());
     return new HttpCall(
         method,
         URI.create("https://" + agent.controlEndpoint() + path),

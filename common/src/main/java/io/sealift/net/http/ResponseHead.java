@@ -11,7 +11,10 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The status and headers of an HTTP/1.1 response. Parsing is strict: it requires either a content length or chunked encoding, and rejects folded or repeated headers.
+/**
+ * The status and headers of an HTTP/1.1 response. Parsing is strict: it requires either a content
+ * length or chunked encoding, and rejects folded or repeated headers.
+ *
  * @param contentLength in bytes, or {@link #CHUNKED}
  * @param fields the header values, keyed by lower-case name
  */
@@ -32,8 +35,13 @@ public record ResponseHead(int status, long contentLength, Map<String, String> f
     return fields.getOrDefault(name.toLowerCase(Locale.ROOT), "");
   }
 
-  /** Parses the status line and headers from the buffer, between index 0 and its position. On success, the buffer is left with the bytes that follow the headers. If the headers are incomplete, returns empty, and the buffer can receive more bytes.
- * @param complaint creates the exception for a malformed response */
+  /**
+   * Parses the status line and headers from the buffer, between index 0 and its position. On
+   * success, the buffer is left with the bytes that follow the headers. If the headers are
+   * incomplete, returns empty, and the buffer can receive more bytes.
+   *
+   * @param complaint creates the exception for a malformed response
+   */
   static Optional<ResponseHead> parse(
       ByteBuffer arrived, Function<String, FailureException> complaint) throws FailureException {
     String text =

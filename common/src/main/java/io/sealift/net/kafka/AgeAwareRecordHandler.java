@@ -8,11 +8,11 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The base of Kafka record handlers that need to know how long ago each record was written. */
 public abstract class AgeAwareRecordHandler implements RecordHandler {
-  private final RecordAge age;
+  private final RecordAgeEstimator age;
 
   /** Takes this machine's wall clock, which is compared with the timestamps of old records. */
   protected AgeAwareRecordHandler(InstantSource clock) {
-    this.age = new RecordAge(clock);
+    this.age = new RecordAgeEstimator(clock);
   }
 
   protected final Duration ageOf(ConsumerRecord<?, ?> record) {

@@ -49,7 +49,10 @@ public final class BrokerCertificateMonitor implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Starts to monitor the brokers' certificates, if Kafka's clients use TLS. The expiry gauge is registered after the first successful check. */
+  /**
+   * Starts to monitor the brokers' certificates, if Kafka's clients use TLS. The expiry gauge is
+   * registered after the first successful check.
+   */
   public static BrokerCertificateMonitor start(
       KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
     BrokerCertificateMonitor certificates = new BrokerCertificateMonitor(settings, meters, clock);

@@ -25,7 +25,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the Kafka topics and ACLs that a cluster needs before it starts. Idempotent. Deletes only the topics and ACLs of removed regions. Other unneeded ACLs may belong to an operator, so they are only reported. */
+/**
+ * Creates the Kafka topics and ACLs that a cluster needs before it starts. Idempotent. Deletes only
+ * the topics and ACLs of removed regions. Other unneeded ACLs may belong to an operator, so they
+ * are only reported.
+ */
 public record ClusterProvisioner(KafkaSettings kafka) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -49,7 +53,9 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Creates the missing topics and ACLs, and waits until they have reached the brokers.
+  /**
+   * Creates the missing topics and ACLs, and waits until they have reached the brokers.
+   *
    * @param agents the Kafka principal of each region that gets access
    * @throws IOException if Kafka refuses or does not answer, or if an existing topic is not as
    *     required
@@ -69,10 +75,13 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Creates the missing topics, quotas and ACLs for the accounts' Kafka clients. Never removes access; use {@link #revoke} for that.
+  /**
+   * Creates the missing topics, quotas and ACLs for the accounts' Kafka clients. Never removes
+   * access; use {@link #revoke} for that.
+   *
    * @throws IOException if Kafka refuses or does not answer
    */
-  public void provision(AccountProducers producers, short replicationFactor)
+  public void provision(AccountKafkaAccess producers, short replicationFactor)
       throws IOException, InterruptedException {
     if (producers.accounts().isEmpty()) {
       return;
@@ -124,7 +133,10 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     return new Removed(deleteTopics(gone), rules);
   }
 
-  /** Deletes all ACLs and quotas of the matching Kafka users, which also affects their open connections. Returns descriptions of the deleted ACLs.
+  /**
+   * Deletes all ACLs and quotas of the matching Kafka users, which also affects their open
+   * connections. Returns descriptions of the deleted ACLs.
+   *
    * @throws IOException if Kafka refuses or does not answer
    */
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
@@ -140,7 +152,9 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Returns the Kafka users that have the ACLs of a region agent.
+  /**
+   * Returns the Kafka users that have the ACLs of a region agent.
+   *
    * @throws IOException if Kafka refuses, does not answer, or has no authorizer
    */
   public List<String> agents() throws IOException, InterruptedException {

@@ -34,7 +34,9 @@ final class KafkaAcls {
     return of(regions, Principals.agents(regions));
   }
 
-  /** Returns the Kafka ACLs of all roles.
+  /**
+   * Returns the Kafka ACLs of all roles.
+   *
    * @param users the Kafka principal of each region that gets access
    */
   static Set<AclBinding> of(Collection<RegionId> regions, Map<RegionId, String> users) {
@@ -46,8 +48,11 @@ final class KafkaAcls {
     return Set.copyOf(access.rules);
   }
 
-  /** Returns the ACLs that the accounts' Kafka clients need, plus the ACLs that let coordinators write responses to them. */
-  static Set<AclBinding> of(AccountProducers producers) {
+  /**
+   * Returns the ACLs that the accounts' Kafka clients need, plus the ACLs that let coordinators
+   * write responses to them.
+   */
+  static Set<AclBinding> of(AccountKafkaAccess producers) {
     KafkaAcls access = new KafkaAcls();
     producers.users().forEach(access::producer);
     producers
@@ -63,7 +68,10 @@ final class KafkaAcls {
         && (topic.equals(Topics.UNAUTHENTICATED) || topic.startsWith(Topics.JOB_EVENTS + "."));
   }
 
-  /** Returns the topics that a role's ACLs name literally (not by prefix), each with the allowed operations. */
+  /**
+   * Returns the topics that a role's ACLs name literally (not by prefix), each with the allowed
+   * operations.
+   */
   static Map<String, Set<AclOperation>> topicsOf(String principal, Collection<RegionId> regions) {
     return of(regions).stream()
         .filter(rule -> rule.entry().principal().equals(user(principal)))

@@ -10,7 +10,11 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks this process's current problems with Kafka. Components retry within seconds and report every failure, so a problem counts as resolved once the reports stop. Safe for use by many threads. */
+/**
+ * Tracks this process's current problems with Kafka. Components retry within seconds and report
+ * every failure, so a problem counts as resolved once the reports stop. Safe for use by many
+ * threads.
+ */
 public final class KafkaHealth {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaHealth.class);
   private static final long MEMORY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -26,7 +30,9 @@ public final class KafkaHealth {
     meters.gauge(MetricNames.KAFKA_PROBLEMS, this, KafkaHealth::count);
   }
 
-  /** Records a failed Kafka operation.
+  /**
+   * Records a failed Kafka operation.
+   *
    * @param part a description of the failing component, such as {@code topic sealift.directives}
    * @param reason why the attempt failed; logged only when the component starts to fail
    */
@@ -34,7 +40,10 @@ public final class KafkaHealth {
     report(part, new Problem(reason, System.nanoTime(), false));
   }
 
-  /** Reports a Kafka problem that stays active until {@link #resolved} is called. Meant for components that may not retry for a long time. */
+  /**
+   * Reports a Kafka problem that stays active until {@link #resolved} is called. Meant for
+   * components that may not retry for a long time.
+   */
   public void reportLasting(String part, String reason) {
     report(part, new Problem(reason, System.nanoTime(), true));
   }

@@ -33,7 +33,10 @@ public final class KafkaPathProbe {
     return needsLogin(kafka) ? fault.filter(found -> !found.isUnanswered()) : fault;
   }
 
-  /** Whether the brokers require SASL authentication. The path probe does not authenticate, so such brokers never answer it. */
+  /**
+   * Whether the brokers require SASL authentication. The path probe does not authenticate, so such
+   * brokers never answer it.
+   */
   public static boolean needsLogin(KafkaSettings kafka) {
     return String.valueOf(kafka.admin().get("security.protocol"))
         .toUpperCase(Locale.ROOT)

@@ -46,7 +46,10 @@ public final class KafkaReachability {
     }
   }
 
-  /** Whether a broker's host name is known to resolve to an unreachable first IP address, although another of its addresses works. Earlier connections provide this information. */
+  /**
+   * Whether a broker's host name is known to resolve to an unreachable first IP address, although
+   * another of its addresses works. Earlier connections provide this information.
+   */
   static boolean hasDeadAddress(String servers) {
     return WITH_DEAD_ADDRESS.contains(servers);
   }

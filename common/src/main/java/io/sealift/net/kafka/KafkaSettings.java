@@ -129,9 +129,9 @@ public final class KafkaSettings {
    * Creates the settings for one Kafka cluster.
    *
    * @param extra further client properties, for example {@code security.protocol} and {@code ssl.*}
-   * @throws IllegalArgumentException if {@code extra} has a property that operators may not set, or if a value is not one
-   *     line of up to 8192 characters. Certificates and keys in text form may have several lines
-   *     and 262,144 characters
+   * @throws IllegalArgumentException if {@code extra} has a property that operators may not set, or
+   *     if a value is not one line of up to 8192 characters. Certificates and keys in text form may
+   *     have several lines and 262,144 characters
    */
   public KafkaSettings(String bootstrapServers, Map<String, String> extra) {
     if (bootstrapServers.isBlank() || !isLine(bootstrapServers)) {
@@ -203,7 +203,10 @@ public final class KafkaSettings {
         || property.endsWith("interceptor.classes");
   }
 
-  /** Returns a configuration check that requires TLS for remote Kafka brokers, unless the operator has allowed clear text. */
+  /**
+   * Returns a configuration check that requires TLS for remote Kafka brokers, unless the operator
+   * has allowed clear text.
+   */
   public static ConfigCheck exposure(ConfigKey<String> servers) {
     return values ->
         values
@@ -358,7 +361,9 @@ public final class KafkaSettings {
     return properties;
   }
 
-  /** Describes these settings without the extra client properties, which may contain credentials. */
+  /**
+   * Describes these settings without the extra client properties, which may contain credentials.
+   */
   @Override
   public String toString() {
     return "KafkaSettings[" + bootstrapServers + "]";

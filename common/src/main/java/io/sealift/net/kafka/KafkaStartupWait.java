@@ -15,7 +15,10 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits indefinitely for Kafka while a coordinator or agent starts. Logs each new reason for the wait once.
+/**
+ * Waits indefinitely for Kafka while a coordinator or agent starts. Logs each new reason for the
+ * wait once.
+ *
  * @param reasons a callback that receives each logged reason
  */
 public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
@@ -33,7 +36,10 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
     until(admin -> AdminFutures.await(admin.describeCluster().nodes()));
   }
 
-  /** Retries the request until it succeeds. An interrupt ends the wait, but only after a running DNS lookup has returned.
+  /**
+   * Retries the request until it succeeds. An interrupt ends the wait, but only after a running DNS
+   * lookup has returned.
+   *
    * @throws KafkaException if waiting does not help, for example for a wrong setting
    */
   public void until(Request request) throws InterruptedException {

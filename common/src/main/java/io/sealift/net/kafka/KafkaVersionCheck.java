@@ -9,9 +9,15 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects Kafka brokers that are too old. Otherwise topic creation would fail halfway, on an unsupported setting. */
+/**
+ * Rejects Kafka brokers that are too old. Otherwise topic creation would fail halfway, on an
+ * unsupported setting.
+ */
 public final class KafkaVersionCheck {
-  /** The minimum Kafka version. It is the first with the topic setting {@code max.decompressed.message.bytes}. */
+  /**
+   * The minimum Kafka version. It is the first with the topic setting {@code
+   * max.decompressed.message.bytes}.
+   */
   public static final String NEEDED = "4.4";
 
   /**

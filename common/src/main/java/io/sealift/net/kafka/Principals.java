@@ -59,7 +59,10 @@ public final class Principals {
     return users;
   }
 
-  /** Whether the Kafka principal belongs to this region's agents. Principals from before a removal of the region also match. */
+  /**
+   * Whether the Kafka principal belongs to this region's agents. Principals from before a removal
+   * of the region also match.
+   */
   public static boolean isAgent(String principal, RegionId region) {
     return principal.matches(agent(region) + "(\\.\\d+)?");
   }
@@ -87,7 +90,10 @@ public final class Principals {
     return BROKERS + number;
   }
 
-  /** Returns the host names for a role's certificate. Only servers get {@code localhost}, because any other role could use that name to impersonate the API. */
+  /**
+   * Returns the host names for a role's certificate. Only servers get {@code localhost}, because
+   * any other role could use that name to impersonate the API.
+   */
   public static Set<String> hosts(String principal, String ownHost) {
     Set<String> hosts = new TreeSet<>(List.of(ownHost));
     if (principal.startsWith(AGENTS)) {

@@ -35,7 +35,11 @@ public interface RecordHandler {
    */
   default void recordsLost(String topic) {}
 
-  /** Called when the journal reader restarts from the first record, because it lagged so long that Kafka may have removed tombstones. The handler must treat a record key as deleted if it does not reappear before {@link #reachedEnd}. */
+  /**
+   * Called when the journal reader restarts from the first record, because it lagged so long that
+   * Kafka may have removed tombstones. The handler must treat a record key as deleted if it does
+   * not reappear before {@link #reachedEnd}.
+   */
   default void readingAgain() {}
 
   /** Called once, when all records from before the reader's start are handled. */

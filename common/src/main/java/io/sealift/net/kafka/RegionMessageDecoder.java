@@ -5,7 +5,7 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.RegionMessage;
+import io.sealift.protocol.message.MessageFromRegion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> the family of messages
  */
-public final class RegionMessageDecoder<M extends RegionMessage> {
+public final class RegionMessageDecoder<M extends MessageFromRegion> {
   /**
    * The largest record that is parsed, because parsing JSON needs 30 times its size in memory.
    * Every broker accepts this size, and agents' messages are much smaller.
@@ -29,7 +29,7 @@ public final class RegionMessageDecoder<M extends RegionMessage> {
     this.codec = codec;
   }
 
-  public static <M extends RegionMessage> RegionMessageDecoder<M> of(Class<M> family) {
+  public static <M extends MessageFromRegion> RegionMessageDecoder<M> of(Class<M> family) {
     return new RegionMessageDecoder<>(JsonMessageCodec.lenient(family));
   }
 

@@ -10,7 +10,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the broker settings that limit share groups. Each agent is a member of its region's share group, so agents beyond these limits are refused and get no work. */
+/**
+ * Checks the broker settings that limit share groups. Each agent is a member of its region's share
+ * group, so agents beyond these limits are refused and get no work.
+ */
 public final class ShareGroupLimits {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroupLimits.class);
   private static final String GROUP_SIZE = "group.share.max.size";
@@ -21,7 +24,10 @@ public final class ShareGroupLimits {
 
   private ShareGroupLimits() {}
 
-  /** Returns a message for each broker with too low a share group limit, including the value to set. Empty if the client may not read the brokers' settings. */
+  /**
+   * Returns a message for each broker with too low a share group limit, including the value to set.
+   * Empty if the client may not read the brokers' settings.
+   */
   public static List<String> problems(Admin admin, int regions) throws InterruptedException {
     List<ConfigResource> brokers =
         AdminFutures.await(admin.describeCluster().nodes()).stream()

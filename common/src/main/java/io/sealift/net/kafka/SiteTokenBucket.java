@@ -7,7 +7,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A token bucket for each site, which limits the load that one site can put on other sites. The balance may go negative, so even a message larger than the bucket can pass. Confined to one thread. */
+/**
+ * A token bucket for each site, which limits the load that one site can put on other sites. The
+ * balance may go negative, so even a message larger than the bucket can pass. Confined to one
+ * thread.
+ */
 public final class SiteTokenBucket {
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteTokenBucket.class);
   private static final int BYTES_PER_RECORD = 8 << 10;
@@ -58,7 +62,10 @@ public final class SiteTokenBucket {
     return new SiteTokenBucket("backups", 16 << 20, 40);
   }
 
-  /** Returns the budget for logs that a site sends on an administrator's request: a burst of about 70 logs, and then 21 MB a month. */
+  /**
+   * Returns the budget for logs that a site sends on an administrator's request: a burst of about
+   * 70 logs, and then 21 MB a month.
+   */
   public static SiteTokenBucket ofLogs() {
     return new SiteTokenBucket("requests for logs", 4 << 20, 8);
   }
@@ -71,7 +78,11 @@ public final class SiteTokenBucket {
     return new SiteTokenBucket("changed checks", 384 << 10, 0.75);
   }
 
-  /** Takes tokens for a Kafka record from a region. Returns false if the region is over its limit and the record must be skipped. Refills follow the records' timestamps, so reading a backlog quickly does not exhaust the bucket. */
+  /**
+   * Takes tokens for a Kafka record from a region. Returns false if the region is over its limit
+   * and the record must be skipped. Refills follow the records' timestamps, so reading a backlog
+   * quickly does not exhaust the bucket.
+   */
   public boolean admits(ConsumerRecord<?, ?> record) {
     int cost = 1 + record.serializedValueSize() / BYTES_PER_RECORD;
     return take(record.topic(), cost, record.timestamp());
@@ -82,7 +93,8 @@ public final class SiteTokenBucket {
    *
    * @param spender the bucket's key, which also appears in the warning. Buckets are never removed,
    *     so use only a few keys per region
-   * @param millis the current time in milliseconds, from any clock; if it goes backward, no tokens are added
+   * @param millis the current time in milliseconds, from any clock; if it goes backward, no tokens
+   *     are added
    */
   public boolean take(String spender, long cost, long millis) {
     Balance balance = balances.computeIfAbsent(spender, any -> new Balance());

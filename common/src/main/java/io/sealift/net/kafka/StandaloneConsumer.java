@@ -11,7 +11,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
  * Other consumers wait for the current fetch, which takes half a second if there are no records.
  */
 public final class StandaloneConsumer extends KafkaConsumer<String, byte[]> {
-  private final ConsumerClockGuard clock = new ConsumerClockGuard(this::wakeup);
+  private final ConsumerClockJumpGuard clock = new ConsumerClockJumpGuard(this::wakeup);
 
   public StandaloneConsumer(Map<String, Object> properties) {
     super(properties);

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class StartOffsets {
   private StartOffsets() {}
 
-  /** Returns each partition's first offset at or after {@code since}. If {@code since} is empty, returns the beginning offsets. */
+  /**
+   * Returns each partition's first offset at or after {@code since}. If {@code since} is empty,
+   * returns the beginning offsets.
+   */
   static Map<TopicPartition, Long> of(
       KafkaConsumer<?, ?> consumer, List<TopicPartition> partitions, Optional<Instant> since) {
     if (since.isEmpty()) {

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Detects that a reader of a compacted topic has lagged for so long that Kafka may have removed
  * tombstones, so that the reader would miss deletions. Confined to the reader's thread.
  *
- * <p>The lag is measured with the monotonic clock, the wall clock and the records' broker timestamps. All three are needed: the monotonic clock stops while a machine sleeps, and the wall clock of a restored virtual machine can be behind.
+ * <p>The lag is measured with the monotonic clock, the wall clock and the records' broker
+ * timestamps. All three are needed: the monotonic clock stops while a machine sleeps, and the wall
+ * clock of a restored virtual machine can be behind.
  */
 final class TombstoneExpiryGuard {
   /** How long the journal keeps tombstones, at least. */

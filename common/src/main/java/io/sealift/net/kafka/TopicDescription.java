@@ -157,7 +157,9 @@ record TopicDescription(String name, Map<String, String> config) {
     return new NewTopic(name, 1, replicationFactor).configs(config);
   }
 
-  /** Returns a message for each setting of the existing topic that could lose or reorder records. */
+  /**
+   * Returns a message for each setting of the existing topic that could lose or reorder records.
+   */
   List<String> problems(int actualPartitions, Map<String, String> actual) {
     List<String> problems = new ArrayList<>();
     partitionProblem(name, actualPartitions)

@@ -22,13 +22,20 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks every two seconds that Kafka responds, and that this process's topics exist, are accessible and have not been recreated. Kafka's clients report none of this: they wait silently for a broker, and resume at the old offset in a recreated topic. Runs on background threads. */
+/**
+ * Checks every two seconds that Kafka responds, and that this process's topics exist, are
+ * accessible and have not been recreated. Kafka's clients report none of this: they wait silently
+ * for a broker, and resume at the old offset in a recreated topic. Runs on background threads.
+ */
 public final class TopicMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The number of polling intervals between topic checks while the agent is idle. This is just under five minutes, after which Kafka's client would close the idle connection. */
+  /**
+   * The number of polling intervals between topic checks while the agent is idle. This is just
+   * under five minutes, after which Kafka's client would close the idle connection.
+   */
   private static final int RESTING_INTERVALS = 140;
 
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
@@ -45,7 +52,7 @@ public final class TopicMonitor implements AutoCloseable {
   private final Consumer<String> recreated;
   private final Map<String, Uuid> ids = new HashMap<>();
   private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
-  private final ClockStepSafeClient<Admin> admin;
+  private final ClockJumpSafeKafkaClient<Admin> admin;
   private final BackgroundScheduler repeating = new BackgroundScheduler("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
   private int skipped;
@@ -60,7 +67,7 @@ public final class TopicMonitor implements AutoCloseable {
     this.health = health;
     this.wanted = wanted;
     this.recreated = recreated;
-    this.admin = ClockStepSafeClient.admin(settings.admin(TIMEOUT));
+    this.admin = ClockJumpSafeKafkaClient.admin(settings.admin(TIMEOUT));
   }
 
   /**
@@ -85,7 +92,10 @@ public final class TopicMonitor implements AutoCloseable {
     return watch;
   }
 
-  /** Reduces the frequency of the topic checks while the condition is true, for example while an agent is idle. */
+  /**
+   * Reduces the frequency of the topic checks while the condition is true, for example while an
+   * agent is idle.
+   */
   public void restWhen(BooleanSupplier condition) {
     isResting = condition;
   }

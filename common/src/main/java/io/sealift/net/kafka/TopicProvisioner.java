@@ -81,7 +81,10 @@ public final class TopicProvisioner {
     return topics.stream().filter(topic -> !present.contains(topic.name())).toList();
   }
 
-  /** Creates the missing topics, and returns their names. Omits topics that another process has created in the meantime. */
+  /**
+   * Creates the missing topics, and returns their names. Omits topics that another process has
+   * created in the meantime.
+   */
   private static Set<String> create(
       Admin admin, List<TopicDescription> missing, short replicationFactor)
       throws InterruptedException {
@@ -106,7 +109,11 @@ public final class TopicProvisioner {
     return created;
   }
 
-  /** Initializes each region's share group at offset 0, so that its first agent gets work without waiting for a second heartbeat. Call this only after creating the task topic: a second call would redeliver all tasks. */
+  /**
+   * Initializes each region's share group at offset 0, so that its first agent gets work without
+   * waiting for a second heartbeat. Call this only after creating the task topic: a second call
+   * would redeliver all tasks.
+   */
   private static void setStartOffsets(Admin admin, List<RegionId> regions)
       throws InterruptedException {
     var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_TIMEOUT_MILLIS);

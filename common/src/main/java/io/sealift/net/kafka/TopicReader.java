@@ -61,7 +61,7 @@ public final class TopicReader implements AutoCloseable {
   private final String part;
   private final RecordHandler handler;
   private final Thread thread;
-  private final FetchMonitor fetches = new FetchMonitor();
+  private final StalledFetchDetector fetches = new StalledFetchDetector();
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private final Queue<String> recreated = new ConcurrentLinkedQueue<>();

@@ -71,7 +71,10 @@ public final class Topics {
     return JOB_EVENTS + "." + account;
   }
 
-  /** Returns the consumer groups that an account may use. The list is short, because a broker keeps each group in memory for days. */
+  /**
+   * Returns the consumer groups that an account may use. The list is short, because a broker keeps
+   * each group in memory for days.
+   */
   public static List<String> accountGroups(AccountId account) {
     return Stream.of(1, 2, 3, 4, 5)
         .map(number -> "sealift.accounts.%s.%s".formatted(account, number))
@@ -82,7 +85,10 @@ public final class Topics {
     return "sealift.copy-tasks." + region;
   }
 
-  /** Returns the name of the compacted topic that holds a region's view. Only that region's agents may read it. */
+  /**
+   * Returns the name of the compacted topic that holds a region's view. Only that region's agents
+   * may read it.
+   */
   public static String views(RegionId region) {
     return "sealift.views." + region;
   }

@@ -21,12 +21,18 @@ final class WriteQuotas {
   /** The shared producer's quota in bytes per second: about 1,000 copy requests. */
   private static final double PRODUCER = 1 << 20;
 
-  /** The write quota in bytes per second. It applies to each account's producer, and to each region's agents combined. For comparison, an idle agent writes about 0.5 KiB/s. */
+  /**
+   * The write quota in bytes per second. It applies to each account's producer, and to each
+   * region's agents combined. For comparison, an idle agent writes about 0.5 KiB/s.
+   */
   private static final double LIMITED = 128 << 10;
 
   private WriteQuotas() {}
 
-  /** Creates the missing write quotas for these Kafka users. Quotas that an operator has changed are kept.
+  /**
+   * Creates the missing write quotas for these Kafka users. Quotas that an operator has changed are
+   * kept.
+   *
    * @return descriptions of the new quotas
    */
   static List<String> provision(Admin admin, Collection<String> users) throws InterruptedException {

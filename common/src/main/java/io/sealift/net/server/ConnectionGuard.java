@@ -40,9 +40,12 @@ import org.jspecify.annotations.Nullable;
  * address is known. Each port has few slots for anonymous connections, and known addresses have
  * further ones. So a flood needs little memory, and does not keep known addresses out.
  *
- * <p>If there are too many connections, the guard closes one from the client with the most connections. It picks the oldest connection that is waiting for a request, or else the oldest of all. Clients behind one address count as one client.
+ * <p>If there are too many connections, the guard closes one from the client with the most
+ * connections. It picks the oldest connection that is waiting for a request, or else the oldest of
+ * all. Clients behind one address count as one client.
  *
- * <p>An idle timeout alone is not enough, because a client can send a byte now and then. So a request's headers and its body each have a deadline.
+ * <p>An idle timeout alone is not enough, because a client can send a byte now and then. So a
+ * request's headers and its body each have a deadline.
  */
 public final class ConnectionGuard {
   /**
@@ -57,7 +60,10 @@ public final class ConnectionGuard {
    */
   static final int KNOWN_PLACES = 64;
 
-  /** The maximum number of evicted connections that may still be closing. At this limit, a flooding client's new connections are refused at once, so that they do not delay other clients. */
+  /**
+   * The maximum number of evicted connections that may still be closing. At this limit, a flooding
+   * client's new connections are refused at once, so that they do not delay other clients.
+   */
   static final int MAX_CLOSING = 16;
 
   /**
@@ -98,7 +104,7 @@ public final class ConnectionGuard {
   public record Limits(int connections, Duration head, Duration idle) {}
 
   private final Limits limits;
-  private final LoadingCache<Channel, HandshakeBudget> budgets;
+  private final LoadingCache<Channel, HandshakeRateLimiter> budgets;
 
   // The open connections, oldest first.
   private final Set<GuardedConnection> places = new LinkedHashSet<>();
@@ -114,10 +120,14 @@ public final class ConnectionGuard {
             .expireAfterWrite(Duration.ofSeconds(1))
             .executor(Runnable::run)
             .build(
-                port -> new HandshakeBudget(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
+                port ->
+                    new HandshakeRateLimiter(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
   }
 
-  /** Returns the state that the guard tracks for the request's connection. The server must run on a Vert.x instance created by {@link ConnectionLimitingTransport}. */
+  /**
+   * Returns the state that the guard tracks for the request's connection. The server must run on a
+   * Vert.x instance created by {@link ConnectionLimitingTransport}.
+   */
   public static GuardedConnection connectionOf(HttpServerRequest request) {
     return connectionOf(((ConnectionBase) request.connection()).channel());
   }
@@ -126,7 +136,10 @@ public final class ConnectionGuard {
     return channel.attr(PLACE).get();
   }
 
-  /** Installs the handlers that limit pipelined requests and defer the idle timeout. A server calls this for each new connection. */
+  /**
+   * Installs the handlers that limit pipelined requests and defer the idle timeout. A server calls
+   * this for each new connection.
+   */
   public static void watch(HttpConnection connection) {
     // Ignore client disconnects, which are normal. Without this handler, Vert.x logs each one.
     connection.exceptionHandler(gone -> {});
@@ -147,7 +160,10 @@ public final class ConnectionGuard {
     }
   }
 
-  /** Registers a newly accepted connection, before it gets an event loop. May evict another connection to make room. Returns false if the new connection must be refused. */
+  /**
+   * Registers a newly accepted connection, before it gets an event loop. May evict another
+   * connection to make room. Returns false if the new connection must be refused.
+   */
   synchronized boolean admit(Channel channel) {
     GuardedConnection place = new GuardedConnection(channel);
     if (!spendStart(place)) {
@@ -313,7 +329,10 @@ public final class ConnectionGuard {
       await(limits.idle().plus(limits.head()));
     }
 
-    /** Closes the connection after a short delay. Used when the response was sent before the whole request arrived. */
+    /**
+     * Closes the connection after a short delay. Used when the response was sent before the whole
+     * request arrived.
+     */
     public void closeSoon() {
       await(LINGER);
     }

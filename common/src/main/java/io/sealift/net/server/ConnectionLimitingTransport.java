@@ -27,7 +27,10 @@ public final class ConnectionLimitingTransport {
 
   private ConnectionLimitingTransport() {}
 
-  /** Creates a Vert.x instance in which all servers share these connection limits. While the instance runs, the process keeps its idle connections alive. */
+  /**
+   * Creates a Vert.x instance in which all servers share these connection limits. While the
+   * instance runs, the process keeps its idle connections alive.
+   */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;

@@ -4,7 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Shares a limited number of slots among clients, so that a few clients cannot starve the others. A client is refused once its slot count reaches half the number of free slots. So one client gets at most a third of all slots, which leaves room for other clients. Safe for use by many threads.
+ * Shares a limited number of slots among clients, so that a few clients cannot starve the others. A
+ * client is refused once its slot count reaches half the number of free slots. So one client gets
+ * at most a third of all slots, which leaves room for other clients. Safe for use by many threads.
  *
  * @param <C> identifies a client
  */

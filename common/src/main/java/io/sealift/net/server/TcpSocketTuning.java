@@ -29,7 +29,10 @@ public final class TcpSocketTuning {
    */
   private static final int IDLE_SECONDS = 25;
 
-  /** The TCP maximum segment size (MSS). It keeps packets at 1,280 bytes, small enough for all common tunnels, at the cost of 0.7 % more header overhead. */
+  /**
+   * The TCP maximum segment size (MSS). It keeps packets at 1,280 bytes, small enough for all
+   * common tunnels, at the cost of 0.7 % more header overhead.
+   */
   private static final int SEGMENT_BYTES = 1_240;
 
   // Linux constants from <asm-generic/socket.h>, <netinet/in.h> and <linux/tcp.h>.

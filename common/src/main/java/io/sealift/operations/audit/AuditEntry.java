@@ -52,7 +52,10 @@ public record AuditEntry(
     private static final int KEY_ID_CHARACTERS = 23;
     private static final int SHOWN_CHARACTERS = 8;
 
-    /** Prepares an unverified access key id for the audit log. An overlong value is truncated, because the user may have sent the secret by mistake. */
+    /**
+     * Prepares an unverified access key id for the audit log. An overlong value is truncated,
+     * because the user may have sent the secret by mistake.
+     */
     public static String claim(String accessKeyId) {
       return accessKeyId.length() <= KEY_ID_CHARACTERS
           ? accessKeyId

@@ -12,7 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Limits the audit records per account and minute, so that an account cannot flood the log to erase its earlier actions. Actions above the limit are only counted, with one summary record for each kind of action. Not thread-safe: the caller must hold a lock. */
+/**
+ * Limits the audit records per account and minute, so that an account cannot flood the log to erase
+ * its earlier actions. Actions above the limit are only counted, with one summary record for each
+ * kind of action. Not thread-safe: the caller must hold a lock.
+ */
 final class AuditRateLimiter {
   /** How many accepted actions of one account go into the main audit file per minute. */
   static final int MOST_ACCEPTED = 1_000;
@@ -20,7 +24,10 @@ final class AuditRateLimiter {
   /** How many refused actions of one account get an audit record per minute. */
   static final int MOST_REFUSED = 100;
 
-  /** The maximum number of audit records per minute for refused requests that lack a valid signature. All client addresses share this limit. */
+  /**
+   * The maximum number of audit records per minute for refused requests that lack a valid
+   * signature. All client addresses share this limit.
+   */
   static final int MOST_UNSIGNED = 1_000;
 
   /** The action's name in a record that sums up refused requests. */
@@ -32,7 +39,10 @@ final class AuditRateLimiter {
    */
   private static final Set<String> LIMITED = Set.of("TOO_MANY_REQUESTS", "Throttling");
 
-  /** The number of audit records per minute that is guaranteed to each access key, even if another key has used up the account's limit. */
+  /**
+   * The number of audit records per minute that is guaranteed to each access key, even if another
+   * key has used up the account's limit.
+   */
   static final int RESERVED_FOR_KEY = 10;
 
   private static final int MOST_SUMMARIES = 1_000;
@@ -113,7 +123,10 @@ final class AuditRateLimiter {
     return spent.merge(spender, 1, Integer::sum) <= spender.most() || isReserved;
   }
 
-  /** Returns summary entries for the actions that exceeded the rate limit, and resets their counts. Actions are grouped by client (account or address), action name and outcome. */
+  /**
+   * Returns summary entries for the actions that exceeded the rate limit, and resets their counts.
+   * Actions are grouped by client (account or address), action name and outcome.
+   */
   List<AuditEntry> summaries() {
     List<AuditEntry> summaries = new ArrayList<>();
     above.forEach((summary, count) -> summaries.add(summary.entry(count)));

@@ -28,7 +28,9 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
     return settings.file().map(file -> new AuditReader(file, settings.kept(), MOST_LOOKED_AT));
   }
 
-  /** A query for audit records.
+  /**
+   * A query for audit records.
+   *
    * @param search any part of the record's line, for example an account or an id, in upper or lower
    *     case
    * @param before a record id; only older records are selected

@@ -11,8 +11,9 @@ import java.util.Optional;
 /**
  * Where a process writes its audit log.
  *
- * @param file the file for accepted actions. The other two {@link #files}, for refused and for rate-limited actions, are in the same directory. If empty, records go into the application log, under the
- *     logger {@code sealift.audit}
+ * @param file the file for accepted actions. The other two {@link #files}, for refused and for
+ *     rate-limited actions, are in the same directory. If empty, records go into the application
+ *     log, under the logger {@code sealift.audit}
  * @param size the size at which a file is rotated
  * @param kept how many rotated files to keep of each of these three kinds
  */

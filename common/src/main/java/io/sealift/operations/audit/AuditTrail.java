@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the audit log of one process. Accepted actions go into one file and refused ones into
  * another, so that neither can push out the other. {@link AuditRateLimiter} limits both for each
- * account. Accepted actions above the limit go into a third file. If a record cannot be written, it goes into the application log as an error, and the action continues. The reason is in {@code
+ * account. Accepted actions above the limit go into a third file. If a record cannot be written, it
+ * goes into the application log as an error, and the action continues. The reason is in {@code
  * docs/decisions/0007-audit-log.md}. Safe for use by many threads.
  */
 public final class AuditTrail implements AutoCloseable {

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 import org.apache.commons.io.input.ReversedLinesFileReader;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an audit file and its rotated predecessors, newest record first. Confined to one thread. */
+/**
+ * Reads an audit file and its rotated predecessors, newest record first. Confined to one thread.
+ */
 final class ReverseAuditFileReader implements Closeable {
   private static final int BLOCK_BYTES = 64 << 10;
   // Reads time and id without parsing the whole record, because a search may skip millions of
@@ -21,7 +23,9 @@ final class ReverseAuditFileReader implements Closeable {
   private static final Pattern BEGINNING =
       Pattern.compile("\\{\"time\":\"([^\"Z]{1,40})Z\",\"id\":\"([^\"]{1,200})\"");
 
-  /** A line of the audit file that begins with a record's time and id.
+  /**
+   * A line of the audit file that begins with a record's time and id.
+   *
    * @param time the timestamp without its trailing Z, so that timestamps sort correctly as strings
    */
   record Line(String time, String id, String text) {}
@@ -38,7 +42,10 @@ final class ReverseAuditFileReader implements Closeable {
     advance();
   }
 
-  /** Returns the current line without consuming it, or empty if no lines are left. {@link #advance} moves to the next older line. */
+  /**
+   * Returns the current line without consuming it, or empty if no lines are left. {@link #advance}
+   * moves to the next older line.
+   */
   Optional<Line> next() {
     return next;
   }

@@ -102,7 +102,10 @@ public final class BackupDirectory {
     }
   }
 
-  /** Reads a small backup into memory. If the file is now damaged, returns empty and drops the backup from later listings. */
+  /**
+   * Reads a small backup into memory. If the file is now damaged, returns empty and drops the
+   * backup from later listings.
+   */
   public Optional<byte[]> read(StoredBackup stored) {
     try {
       byte[] file = Files.readAllBytes(stored.file());
@@ -182,7 +185,8 @@ public final class BackupDirectory {
   }
 
   /**
-   * Deletes the backups that {@link BackupRetention} does not keep, and unfinished files left by crashes.
+   * Deletes the backups that {@link BackupRetention} does not keep, and unfinished files left by
+   * crashes.
    *
    * @param certain a lower bound of the current time, so that a clock that is ahead deletes nothing
    *     early

@@ -11,14 +11,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The retention policy for one machine's stored backups. It keeps at most 102 files. A flood of backups from a hostile machine can displace only backups from the same day, and never the first backup of that day. */
+/**
+ * The retention policy for one machine's stored backups. It keeps at most 102 files. A flood of
+ * backups from a hostile machine can displace only backups from the same day, and never the first
+ * backup of that day.
+ */
 public final class BackupRetention {
   private static final int NEWEST = 8;
 
-  /** The number of days for which daily backups are kept. A destroyed key remains in these backups until they expire. */
+  /**
+   * The number of days for which daily backups are kept. A destroyed key remains in these backups
+   * until they expire.
+   */
   private static final int DAYS = 30;
 
-  /** The maximum number of backup series (one per key ring or cluster) for which the last backup is kept permanently. Older series take priority, so a hostile sender cannot displace real backups by inventing key ring ids. */
+  /**
+   * The maximum number of backup series (one per key ring or cluster) for which the last backup is
+   * kept permanently. Older series take priority, so a hostile sender cannot displace real backups
+   * by inventing key ring ids.
+   */
   private static final int SERIES = 32;
 
   private BackupRetention() {}
@@ -32,9 +43,12 @@ public final class BackupRetention {
     return backups.stream().filter(one -> seen.add(one.backup().label().series())).toList();
   }
 
-  /** Returns the backups to delete.
- * @param backups all stored backups, newest first
- * @param certain a lower bound of the current time */
+  /**
+   * Returns the backups to delete.
+   *
+   * @param backups all stored backups, newest first
+   * @param certain a lower bound of the current time
+   */
   static List<StoredBackup> expired(List<StoredBackup> backups, Instant certain) {
     List<StoredBackup> last = lastOfEachSeries(backups);
     List<StoredBackup> forEver = last.subList(Math.max(0, last.size() - SERIES), last.size());

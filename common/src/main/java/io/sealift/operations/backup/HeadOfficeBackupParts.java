@@ -24,7 +24,10 @@ import java.util.TreeMap;
 public record HeadOfficeBackupParts(Map<String, BackupContents> parts) {
   private static final int LEVEL = 6;
 
-  /** Selects a zstd window of 16 MiB. The journal repeats the same disk sketch for each image of a version, often far apart, and a large window compresses these repeats. */
+  /**
+   * Selects a zstd window of 16 MiB. The journal repeats the same disk sketch for each image of a
+   * version, often far apart, and a large window compresses these repeats.
+   */
   private static final int WINDOW_LOG = 24;
 
   public HeadOfficeBackupParts {

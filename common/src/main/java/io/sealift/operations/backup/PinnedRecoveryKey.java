@@ -5,7 +5,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The public recovery key that a site has pinned. The site encrypts its key ring backups only to this key. Replacing the key requires a command on the site's machine, or a successor signed by the pinned key. So a compromised head office cannot collect key rings.
+/**
+ * The public recovery key that a site has pinned. The site encrypts its key ring backups only to
+ * this key. Replacing the key requires a command on the site's machine, or a successor signed by
+ * the pinned key. So a compromised head office cannot collect key rings.
+ *
  * @param directory contains the pinned public key, and the site's copies of the head office's
  *     backups
  */
@@ -44,7 +48,10 @@ public record PinnedRecoveryKey(Path directory) {
     return read().map(offered.all()::contains).orElse(true);
   }
 
-  /** Pins the newest key of the head office's recovery key chain. Does nothing if a key is already pinned and is not part of that chain.
+  /**
+   * Pins the newest key of the head office's recovery key chain. Does nothing if a key is already
+   * pinned and is not part of that chain.
+   *
    * @return whether the current key is now the pinned one
    */
   public boolean follow(RecoveryKeys offered) throws IOException {

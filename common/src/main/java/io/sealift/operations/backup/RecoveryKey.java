@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * The secret that opens all backups of a cluster. Only the administrator has it. Its text is {@code
- * slr1-}, 32 random bytes in hexadecimal, and four digits of their SHA-256 as a checksum against typos.
- * Immutable.
+ * slr1-}, 32 random bytes in hexadecimal, and four digits of their SHA-256 as a checksum against
+ * typos. Immutable.
  */
 public final class RecoveryKey {
   /** The prefix of a recovery key in text form. */
@@ -34,7 +34,10 @@ public final class RecoveryKey {
     return new RecoveryKey(secret);
   }
 
-  /** Extracts a recovery key from text, such as a command's saved output. Returns empty if the text contains no key, or the key has a typo. */
+  /**
+   * Extracts a recovery key from text, such as a command's saved output. Returns empty if the text
+   * contains no key, or the key has a typo.
+   */
   public static Optional<RecoveryKey> in(String text) {
     Matcher found = Pattern.compile(FORM).matcher(text);
     if (!found.find()) {
@@ -49,7 +52,10 @@ public final class RecoveryKey {
     return PREFIX + HexFormat.of().formatHex(secret) + Hashes.sha256Hex(secret).substring(0, 4);
   }
 
-  /** Formats this key for appending to a join token. Meant for a temporary key that is used for one join only. The usual prefix is omitted, so that users do not mistake it for their recovery key. */
+  /**
+   * Formats this key for appending to a join token. Meant for a temporary key that is used for one
+   * join only. The usual prefix is omitted, so that users do not mistake it for their recovery key.
+   */
   public String tokenSuffix() {
     return "." + text().substring(PREFIX.length());
   }

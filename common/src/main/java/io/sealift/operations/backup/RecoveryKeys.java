@@ -24,7 +24,8 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
    * A recovery key that has replaced the one before it.
    *
    * @param signature the previous key's signature of the new key
-   * @param replacedKey the previous key, encrypted to the new key, in base64, so that older backups stay readable
+   * @param replacedKey the previous key, encrypted to the new key, in base64, so that older backups
+   *     stay readable
    */
   public record Successor(PublicRecoveryKey key, String signature, String replacedKey) {}
 

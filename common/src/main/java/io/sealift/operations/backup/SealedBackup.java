@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.DataFormat;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.cipher.PublicKeyCipher;
 import io.sealift.security.signature.Hashes;
@@ -136,8 +136,8 @@ public final class SealedBackup {
     // A file that root has opened is reopened as root, because a restore reads it again after
     // switching to the service user.
     Source source =
-        ActingUser.isRoot()
-            ? () -> ActingUser.asRoot(() -> SymlinkSafeFile.newInputStream(file))
+        EffectiveUser.isRoot()
+            ? () -> EffectiveUser.asRoot(() -> SymlinkSafeFile.newInputStream(file))
             : () -> Files.newInputStream(file);
     return new SealedBackup(name, source, Files.size(file));
   }
@@ -243,7 +243,8 @@ public final class SealedBackup {
    * Returns the plain content.
    *
    * @param maker the public key of the only machine that may have made this backup
-   * @throws IOException if the backup cannot be read, was encrypted for another recovery key, was signed by another machine, or needs a newer Sealift release
+   * @throws IOException if the backup cannot be read, was encrypted for another recovery key, was
+   *     signed by another machine, or needs a newer Sealift release
    */
   public InputStream open(RecoveryKey key, String maker) throws IOException {
     if (!isFor(key.publicHalf())) {

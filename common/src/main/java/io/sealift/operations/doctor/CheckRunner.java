@@ -2,7 +2,7 @@ package io.sealift.operations.doctor;
 
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.ServiceUser;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -91,7 +91,10 @@ public final class CheckRunner {
     return withoutConsequences(results);
   }
 
-  /** Changes a failed result to "not checked" if another failed check caused it, so that the user sees only the root cause. */
+  /**
+   * Changes a failed result to "not checked" if another failed check caused it, so that the user
+   * sees only the root cause.
+   */
   public static List<CheckResult> withoutConsequences(Collection<CheckResult> results) {
     List<String> failed =
         results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();
@@ -109,7 +112,7 @@ public final class CheckRunner {
 
   /** The result of a check that ended with an exception. */
   public static CheckResult unfinished(String check, String subject, Throwable cause) {
-    if (cause instanceof AccessDeniedException && ActingUser.startedAsRoot()) {
+    if (cause instanceof AccessDeniedException && EffectiveUser.startedAsRoot()) {
       return CheckResult.failed(
           check,
           "the services may not read " + subject,

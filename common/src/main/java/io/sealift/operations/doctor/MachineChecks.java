@@ -5,7 +5,7 @@ import io.sealift.protocol.message.CheckResult;
 import io.sealift.runtime.config.ByteSize;
 import io.sealift.runtime.file.DiskReserve;
 import io.sealift.runtime.file.WriteProbe;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.ServiceUser;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
@@ -45,7 +45,7 @@ public final class MachineChecks {
           directory + " does not exist",
           "mount its disk; on a new machine, start the service");
     } catch (AccessDeniedException e) {
-      String user = ActingUser.name();
+      String user = EffectiveUser.name();
       String text = "user %s may not write to %s".formatted(user, directory);
       return ServiceUser.NAME.equals(user)
           ? CheckResult.failed("disk", text, "give the directory to this user")
@@ -86,7 +86,10 @@ public final class MachineChecks {
             + " the service");
   }
 
-  /** Checks the validity period of the first certificate in a PEM file. A certificate that is not valid yet indicates a wrong clock. */
+  /**
+   * Checks the validity period of the first certificate in a PEM file. A certificate that is not
+   * valid yet indicates a wrong clock.
+   */
   public static CheckResult certificate(Path file, Instant now) throws IOException {
     file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
     X509Certificate certificate = Pem.certificates(file).get(0);
@@ -107,8 +110,11 @@ public final class MachineChecks {
                 .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), CertificateExpiry.REMEDY));
   }
 
-  /** Checks the clock skew between this machine and the head office.
- * @param ahead how far this machine's clock is ahead; empty if unknown */
+  /**
+   * Checks the clock skew between this machine and the head office.
+   *
+   * @param ahead how far this machine's clock is ahead; empty if unknown
+   */
   public static CheckResult clock(Optional<Duration> ahead) {
     if (ahead.isEmpty()) {
       return CheckResult.notChecked("clock", "the head office's time is not known");

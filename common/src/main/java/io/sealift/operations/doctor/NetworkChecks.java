@@ -9,12 +9,12 @@ import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.NetworkPathFault.Cause;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
-import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.kafka.KafkaPathProbe;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.message.CheckResult;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class NetworkChecks {
    * secret.
    */
   public static SSLSocketFactory anyCertificate() {
-    return LeafCertificateTrust.context(any -> {}).getSocketFactory();
+    return LeafCertificateChecker.context(any -> {}).getSocketFactory();
   }
 
   public static List<CheckResult> kafka(KafkaSettings kafka) {
@@ -75,9 +75,9 @@ public final class NetworkChecks {
   }
 
   /** Checks the control port and the block port of an agent, on the route that transfers take. */
-  public static List<CheckResult> agent(AgentAddress agent, Proxies proxies) {
+  public static List<CheckResult> agent(AgentAddress agent, ProxySettings proxies) {
     SSLSocketFactory trust =
-        LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+        LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
     String control = "the control port of " + agent.region();
     String block = "the block port of " + agent.region();
     DialRoute way;

@@ -15,11 +15,18 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Removes secrets from text that leaves the machine. Sealift logs no secrets, but an error from a library or a server may contain one. Secrets known to this machine are matched by value, and all others by pattern. Thread-safe. */
+/**
+ * Removes secrets from text that leaves the machine. Sealift logs no secrets, but an error from a
+ * library or a server may contain one. Secrets known to this machine are matched by value, and all
+ * others by pattern. Thread-safe.
+ */
 public final class SecretRedactor {
   public static final String HIDDEN = "[hidden]";
 
-  /** The minimum length of a secret to redact. Redacting shorter values would also hide ordinary words. */
+  /**
+   * The minimum length of a secret to redact. Redacting shorter values would also hide ordinary
+   * words.
+   */
   private static final int SHORTEST = 6;
 
   private static final int MAX_FILE_BYTES = 64 << 10;

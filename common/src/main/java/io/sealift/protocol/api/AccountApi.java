@@ -72,8 +72,8 @@ public final class AccountApi {
 
   /**
    * @param scope absent if the key has all rights of its account
-   * @param lastUsedAt when the key was last used (the recorded time may lag by up to an hour); absent if it was never
-   *     used
+   * @param lastUsedAt when the key was last used (the recorded time may lag by up to an hour);
+   *     absent if it was never used
    * @param kafka true if the key has a certificate for Kafka
    */
   public record AccessKeyJson(
@@ -105,7 +105,9 @@ public final class AccountApi {
       Optional<Boolean> kafka) {}
 
   /**
-   * @param successor the access key that replaces the disabled key and inherits its holds. If absent, the disabled key is treated as stolen. File checksums from its imports are then no longer trusted, and the versions replaced by its imports are exempt from retention
+   * @param successor the access key that replaces the disabled key and inherits its holds. If
+   *     absent, the disabled key is treated as stolen. File checksums from its imports are then no
+   *     longer trusted, and the versions replaced by its imports are exempt from retention
    */
   public record DisableRequest(Optional<String> successor) {}
 
@@ -146,8 +148,12 @@ public final class AccountApi {
     }
   }
 
-  /** The credentials and addresses that a producer needs to connect to Kafka. They are valid as long as the access key is valid.
-   * @param eventTopics the topics that the producer may read; the first one has the account's events
+  /**
+   * The credentials and addresses that a producer needs to connect to Kafka. They are valid as long
+   * as the access key is valid.
+   *
+   * @param eventTopics the topics that the producer may read; the first one has the account's
+   *     events
    * @param consumerGroups the groups that the producer may join
    * @param authorities the certificates to trust, in PEM
    * @param certificate in PEM
@@ -223,7 +229,8 @@ public final class AccountApi {
   /**
    * The storage of an account in a region.
    *
-   * @param storedBytes the size of the account's snapshot files, including the finished segments of running jobs
+   * @param storedBytes the size of the account's snapshot files, including the finished segments of
+   *     running jobs
    * @param quotaBytes absent if there is no limit
    */
   public record StorageUsage(

@@ -73,9 +73,7 @@ public final class BackupApi {
     SAFE,
     /** The last changes are being saved or sent. */
     PENDING,
-    /**
- * The backup is current, but the cluster has no second machine to store a copy on.
- */
+    /** The backup is current, but the cluster has no second machine to store a copy on. */
     LOCAL,
     /** The backup is current, but has not reached any of the other machines. */
     UNSENT,
@@ -90,16 +88,16 @@ public final class BackupApi {
   }
 
   /**
- * @param recoveryKeys absent until the cluster has a recovery key
- * @param files the backup files, with each machine's newest backup first
- */
+   * @param recoveryKeys absent until the cluster has a recovery key
+   * @param files the backup files, with each machine's newest backup first
+   */
   public record BackupFilesJson(Optional<RecoveryKeys> recoveryKeys, List<BackupFileJson> files) {}
 
   /**
- * @param region absent for the head office
- * @param signer the registered public key of the site or head office that made the backup
- * @param inUse false for a key ring that the region has given up
- */
+   * @param region absent for the head office
+   * @param signer the registered public key of the site or head office that made the backup
+   * @param inUse false for a key ring that the region has given up
+   */
   public record BackupFileJson(
       String backupId,
       Optional<RegionId> region,

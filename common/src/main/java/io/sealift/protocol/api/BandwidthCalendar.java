@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How fast a region may receive from other regions. Rates are bytes per second, and 0 pauses transfers.
+ * How fast a region may receive from other regions. Rates are bytes per second, and 0 pauses
+ * transfers.
+ *
  * @param maxBytesPerSecond the rate limit outside all time windows; absent for no limit
  * @param windows the hours with other rates; if windows overlap, the lowest rate counts
  * @param zone the time zone of the windows, as {@code Europe/Berlin}

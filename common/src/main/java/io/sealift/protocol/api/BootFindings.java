@@ -20,9 +20,7 @@ public record BootFindings(
   public static final BootFindings NONE =
       new BootFindings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-  /**
- * The boot modes that can be detected in an imported file.
- */
+  /** The boot modes that can be detected in an imported file. */
   public enum Firmware {
     BIOS,
     UEFI

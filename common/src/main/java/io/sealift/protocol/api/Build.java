@@ -28,7 +28,8 @@ public record Build(
 
   /** Whether a platform names Windows, in full or with a Proxmox OS type such as {@code win11}. */
   public static boolean isWindows(String platform) {
-    // Convert to lower case first, as in the text that publishers sign. A case-insensitive match would miss non-ASCII letters whose lower case is ASCII.
+    // Convert to lower case first, as in the text that publishers sign. A case-insensitive match
+    // would miss non-ASCII letters whose lower case is ASCII.
     return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
   }
 

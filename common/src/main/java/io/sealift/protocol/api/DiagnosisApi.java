@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The REST routes for the sites' logs and {@code sealift doctor} results. Text that comes from a site is put in quotation marks, because the site may be hostile.
+ * The REST routes for the sites' logs and {@code sealift doctor} results. Text that comes from a
+ * site is put in quotation marks, because the site may be hostile.
  */
 @SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class DiagnosisApi {

@@ -7,7 +7,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The REST routes for the reports of hosts that follow an image. The reports appear in {@link NameJson}.
+ * The REST routes for the reports of hosts that follow an image. The reports appear in {@link
+ * NameJson}.
  */
 @SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class HostReportApi {

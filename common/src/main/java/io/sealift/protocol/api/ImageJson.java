@@ -15,12 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An image as users see it. Every image is encrypted; the region's default key has no id here. Only the owner sees the key, shares, holds, tags, resource group, source, origin, imported file and job.
- * @param name as in {@code web:7}. An image that an ECS client created without a name has its id here
+ * An image as users see it. Every image is encrypted; the region's default key has no id here. Only
+ * the owner sees the key, shares, holds, tags, resource group, source, origin, imported file and
+ * job.
+ *
+ * @param name as in {@code web:7}. An image that an ECS client created without a name has its id
+ *     here
  * @param ecsName its {@code ImageName} for ECS clients; absent unless that differs from the name
- * @param digest the hash of the disks' plain bytes; absent if the image has failed. During an import, the value comes from the client and is not verified yet
+ * @param digest the hash of the disks' plain bytes; absent if the image has failed. During an
+ *     import, the value comes from the client and is not verified yet
  * @param keyName {@code default}, {@code service}, the name of a key, or its id
- * @param hasOwnersKey true if a shared image has another key than the default one, and absent otherwise
+ * @param hasOwnersKey true if a shared image has another key than the default one, and absent
+ *     otherwise
  * @param statusReason why a finished image cannot be used
  * @param withdrawn true if its version is withdrawn, and absent otherwise
  * @param progress 0 to 100 percent

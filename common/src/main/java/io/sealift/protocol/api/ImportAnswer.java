@@ -8,14 +8,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The coordinator's decision about an import. A later Sealift release may add outcomes, so clients should act on the fields: upload if {@code transfer} is present, otherwise follow {@code jobId}. A <em>check</em> is a dry run of the import.
+ * The coordinator's decision about an import. A later Sealift release may add outcomes, so clients
+ * should act on the fields: upload if {@code transfer} is present, otherwise follow {@code jobId}.
+ * A <em>check</em> is a dry run of the import.
+ *
  * @param version absent with {@code DISKS_NEEDED}, and in a check that finds a new version
- * @param imageId the version's image in the import's region; absent with {@code DISKS_NEEDED}, and in a check
- * @param jobId the job to upload to, or the copy to follow; absent if there is nothing to do, and in a check
- * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code full}; absent if there is nothing to upload
+ * @param imageId the version's image in the import's region; absent with {@code DISKS_NEEDED}, and
+ *     in a check
+ * @param jobId the job to upload to, or the copy to follow; absent if there is nothing to do, and
+ *     in a check
+ * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
+ *     full}; absent if there is nothing to upload
  * @param notices lines for people, about a decision that may surprise them
- * @param unfinished the other imports of this name that have not ended in this region, the newest first
- * @param toSign the data that a publisher must sign; only in a check, and only if the disks are known
+ * @param unfinished the other imports of this name that have not ended in this region, the newest
+ *     first
+ * @param toSign the data that a publisher must sign; only in a check, and only if the disks are
+ *     known
  */
 @RecordBuilder
 public record ImportAnswer(
@@ -43,14 +51,13 @@ public record ImportAnswer(
     /** An import of these disks is unfinished. Upload the segments that it lacks. */
     CONTINUES,
     /**
- * The version exists, but only in other regions. The client uploads the disks, which saves a copy between regions.
- */
+     * The version exists, but only in other regions. The client uploads the disks, which saves a
+     * copy between regions.
+     */
     FILLS,
     /** The region has this version. Nothing is to be done. */
     UP_TO_DATE,
-    /**
- * A copy job transfers this version from another region. The client should follow that job.
- */
+    /** A copy job transfers this version from another region. The client should follow that job. */
     COPIES,
     /**
      * The request has no disk digests, and the coordinator does not recognize the file. The client
@@ -68,8 +75,6 @@ public record ImportAnswer(
    */
   public record ToSign(AccountId owner, int version, Build build, List<String> signers) {}
 
-  /**
- * An import that is still running, or that was abandoned by its client.
- */
+  /** An import that is still running, or that was abandoned by its client. */
   public record UnfinishedImport(int version, CopyJobId jobId) {}
 }

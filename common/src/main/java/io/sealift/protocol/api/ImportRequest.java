@@ -12,17 +12,29 @@ import java.util.Optional;
 
 /**
  * A request to upload an image. The engine checks the fields.
- * @param disks empty if the client has not read its file yet. The coordinator then tries to recognize the file by {@code digest}, or by the checksum in {@code importedFrom}
- * @param digest the image's digest, if the client knows it from an earlier run; only without {@code disks}
- * @param baseId the id of an older image in the region. Blocks that this image already has are not uploaded. By default, the engine chooses the image
- * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client sends blocks. By default, the image's rule decides, or else the cluster's settings.
+ *
+ * @param disks empty if the client has not read its file yet. The coordinator then tries to
+ *     recognize the file by {@code digest}, or by the checksum in {@code importedFrom}
+ * @param digest the image's digest, if the client knows it from an earlier run; only without {@code
+ *     disks}
+ * @param baseId the id of an older image in the region. Blocks that this image already has are not
+ *     uploaded. By default, the engine chooses the image
+ * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client
+ *     sends blocks. By default, the image's rule decides, or else the cluster's settings.
  * @param label free text of the new version, 1 to 128 characters
- * @param version an existing version that the disks must match; the import then never creates a new version
- * @param bootMode {@code BIOS} or {@code UEFI}; by default, that of the version before, or else of the findings
- * @param architecture {@code i386}, {@code x86_64} or {@code arm64}; by default, that of the version before
- * @param platform the operating system, such as {@code Debian}; by default, that of the version before
- * @param findings the firmware and operating system that the client detected. The import is refused if they contradict an inherited value, or if the disk cannot boot with {@code bootMode}
- * @param signature from {@code ssh-keygen -Y sign -n sealift}, over the {@code toSign} data that a dry run of the import has returned. If another import has taken that version number, the reason of the refusal is {@code SIGNATURE_MISMATCH}
+ * @param version an existing version that the disks must match; the import then never creates a new
+ *     version
+ * @param bootMode {@code BIOS} or {@code UEFI}; by default, that of the version before, or else of
+ *     the findings
+ * @param architecture {@code i386}, {@code x86_64} or {@code arm64}; by default, that of the
+ *     version before
+ * @param platform the operating system, such as {@code Debian}; by default, that of the version
+ *     before
+ * @param findings the firmware and operating system that the client detected. The import is refused
+ *     if they contradict an inherited value, or if the disk cannot boot with {@code bootMode}
+ * @param signature from {@code ssh-keygen -Y sign -n sealift}, over the {@code toSign} data that a
+ *     dry run of the import has returned. If another import has taken that version number, the
+ *     reason of the refusal is {@code SIGNATURE_MISMATCH}
  */
 @RecordBuilder
 public record ImportRequest(
@@ -65,10 +77,13 @@ public record ImportRequest(
   }
 
   /**
- * One disk. The system disk is first in the list.
- * @param digest the digest of the disk's plain bytes. The import fails if the uploaded blocks do not match it
- * @param sketch lets regions find a similar image of another name. Without it, only equal images and versions of the same name save traffic
- */
+   * One disk. The system disk is first in the list.
+   *
+   * @param digest the digest of the disk's plain bytes. The import fails if the uploaded blocks do
+   *     not match it
+   * @param sketch lets regions find a similar image of another name. Without it, only equal images
+   *     and versions of the same name save traffic
+   */
   public record Disk(long sizeBytes, DiskDigest digest, Optional<DiskSketch> sketch) {
     public Disk(long sizeBytes, DiskDigest digest) {
       this(sizeBytes, digest, Optional.empty());

@@ -4,8 +4,10 @@ import java.util.Optional;
 
 /**
  * The file that a version was imported from, as the client reported it. Only the owner sees it.
+ *
  * @param address its URL without credentials and query; empty for a local file
- * @param checksum {@code sha256:} or {@code sha512:}, and hexadecimal digits in lower case; empty if the file was not checked
+ * @param checksum {@code sha256:} or {@code sha512:}, and hexadecimal digits in lower case; empty
+ *     if the file was not checked
  * @param readAs the client options, if any, that determined how disks were read from the file
  */
 public record ImportedFrom(

@@ -12,10 +12,13 @@ import java.util.Optional;
 
 /**
  * A job as users see it. The targets are in the order of the request.
+ *
  * @param paused true if the job is running, but all its unfinished targets are paused
- * @param restartable true if this is a cancelled job of a replication rule; retrying it starts a new job
+ * @param restartable true if this is a cancelled job of a replication rule; retrying it starts a
+ *     new job
  * @param name the image's name; absent for images without one, and for copies of snapshots
- * @param digest the digest of the job's image; absent if no image was created, or if the image was deleted
+ * @param digest the digest of the job's image; absent if no image was created, or if the image was
+ *     deleted
  * @param priority 0 to 9; higher runs first
  * @param archived true if the job ended long ago, so that it cannot be retried
  */

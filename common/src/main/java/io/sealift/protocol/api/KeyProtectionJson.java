@@ -8,9 +8,12 @@ import java.util.Optional;
 
 /**
  * The protection of a region's keys, and its health.
+ *
  * @param problem why an agent cannot use the keys now
- * @param unprotectedImages for a region with Vault, the number of older images that can be decrypted without Vault. Counts the caller's images, or all images for administrators
- * @param unprotectedSnapshots the corresponding number of snapshots, including those without an image
+ * @param unprotectedImages for a region with Vault, the number of older images that can be
+ *     decrypted without Vault. Counts the caller's images, or all images for administrators
+ * @param unprotectedSnapshots the corresponding number of snapshots, including those without an
+ *     image
  * @param examples up to 10 of these images
  */
 public record KeyProtectionJson(

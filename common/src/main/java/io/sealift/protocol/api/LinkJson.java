@@ -6,9 +6,11 @@ import java.util.Optional;
 
 /**
  * Whether copies can go from one region to another. The target opens the connections.
+ *
  * @param address the source's unreachable port, or its block port if the link is open
  * @param problem why the link is closed
- * @param bytesPerSecond the last measured receive rate of one target agent, under the rate limits that applied at the time
+ * @param bytesPerSecond the last measured receive rate of one target agent, under the rate limits
+ *     that applied at the time
  */
 public record LinkJson(
     RegionId source,
@@ -19,8 +21,9 @@ public record LinkJson(
     Optional<Long> roundTripMicros,
     Optional<Long> bytesPerSecond) {
   /**
- * The result of the link's last probe. {@code UNKNOWN} means that both regions have agents, but no probe has finished yet.
- */
+   * The result of the link's last probe. {@code UNKNOWN} means that both regions have agents, but
+   * no probe has finished yet.
+   */
   public enum LinkState {
     OPEN,
     CLOSED,

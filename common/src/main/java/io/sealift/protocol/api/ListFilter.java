@@ -23,8 +23,9 @@ public record ListFilter(Map<String, String> parameters) {
   }
 
   /**
- * Selects the images or names that other accounts share with the caller, instead of the caller's own.
- */
+   * Selects the images or names that other accounts share with the caller, instead of the caller's
+   * own.
+   */
   public ListFilter shared() {
     return with("owner", "others");
   }

@@ -29,18 +29,21 @@ public record NameJson(
     implements NameJsonBuilder.With {
 
   /**
- * A replication rule.
- * @param allRegions whether it also covers regions that are added later
- * @param keep how many released versions stay; absent if nothing is deleted
- * @param keepIn the regions that keep a different number of versions, with that number
- * @param maxWaitSeconds how long releases wait for an absent region; absent for no limit
- * @param graceSeconds the time from the expiry of a version to its deletion
- * @param manual whether a user must release each version
- * @param transfer {@code plain}, {@code compact} or {@code full}; absent if the cluster's settings decide
- * @param held whether releases and retention wait for the confirmation of a restore
- * @param trust the trusted publisher keys; a version needs a signature from one of them. Absent if no signature is required
- * @param excluded the regions that were taken out of a rule for all regions; absent if none
- */
+   * A replication rule.
+   *
+   * @param allRegions whether it also covers regions that are added later
+   * @param keep how many released versions stay; absent if nothing is deleted
+   * @param keepIn the regions that keep a different number of versions, with that number
+   * @param maxWaitSeconds how long releases wait for an absent region; absent for no limit
+   * @param graceSeconds the time from the expiry of a version to its deletion
+   * @param manual whether a user must release each version
+   * @param transfer {@code plain}, {@code compact} or {@code full}; absent if the cluster's
+   *     settings decide
+   * @param held whether releases and retention wait for the confirmation of a restore
+   * @param trust the trusted publisher keys; a version needs a signature from one of them. Absent
+   *     if no signature is required
+   * @param excluded the regions that were taken out of a rule for all regions; absent if none
+   */
   public record Rule(
       boolean allRegions,
       List<RuleRegion> regions,
@@ -57,12 +60,14 @@ public record NameJson(
   }
 
   /**
- * A target region of a replication rule.
- * @param keyId absent for the default key
- * @param optional whether versions are released without waiting for this region
- * @param leftOut whether releases skip this region, because the region or its hub has never joined or has been absent for too long
- * @param versionsBehind how many released or waiting versions are newer than its newest one
- */
+   * A target region of a replication rule.
+   *
+   * @param keyId absent for the default key
+   * @param optional whether versions are released without waiting for this region
+   * @param leftOut whether releases skip this region, because the region or its hub has never
+   *     joined or has been absent for too long
+   * @param versionsBehind how many released or waiting versions are newer than its newest one
+   */
   public record RuleRegion(
       RegionId region,
       Optional<OpenEnum<KeyReference>> keyId,

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A response value, such as an enum constant, whose possible values may grow in later Sealift releases. It keeps the raw text, so that an older client can still display an unknown value.
+ * A response value, such as an enum constant, whose possible values may grow in later Sealift
+ * releases. It keeps the raw text, so that an older client can still display an unknown value.
+ *
  * @param <T> the type of the values that this release knows; their {@code toString} is the text
  */
 @SuppressWarnings("UnusedTypeParameter") // T allows comparisons only with the right type.

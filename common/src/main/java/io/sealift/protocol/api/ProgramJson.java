@@ -10,16 +10,12 @@ import io.sealift.model.release.ProgramRelease;
  * @param age compared with the head office's release
  */
 public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age) {
-  /**
- * How a machine's Sealift release compares with the head office's.
- */
+  /** How a machine's Sealift release compares with the head office's. */
   public enum ProgramAge {
     SAME,
     /** The release is at most twelve months older than the head office's, which is supported. */
     OLDER,
-    /**
- * The machine's Sealift release is more than twelve months older than the head office's.
- */
+    /** The machine's Sealift release is more than twelve months older than the head office's. */
     TOO_OLD,
     /** The machine was upgraded before the head office. */
     NEWER

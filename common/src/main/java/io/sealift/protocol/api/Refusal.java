@@ -6,6 +6,7 @@ import java.util.Optional;
 
 /**
  * Why a request is refused. Each API maps a refusal to its own error format.
+ *
  * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
  * @param details the values in the text of the reason, in order
  */
@@ -25,9 +26,7 @@ public record Refusal(
      * The access key is valid, but suspended until an administrator confirms the cluster's restore.
      */
     SUSPENDED,
-    /**
- * A limit or policy forbids the request.
- */
+    /** A limit or policy forbids the request. */
     FORBIDDEN,
     /** The object does not exist, or it belongs to another account. */
     NOT_FOUND,
@@ -38,9 +37,7 @@ public record Refusal(
     TOKEN_REUSED,
     /** The request has a body, but no {@code Content-Length} header. */
     LENGTH_REQUIRED,
-    /**
- * The request body is too large, or the endpoint does not accept a body.
- */
+    /** The request body is too large, or the endpoint does not accept a body. */
     TOO_LARGE,
     /** The body is not JSON in UTF-8, or it is compressed. */
     UNSUPPORTED_MEDIA_TYPE,
@@ -50,18 +47,12 @@ public record Refusal(
     NO_SPACE,
     /** The data does not fit into the account's quota in the region. */
     QUOTA_EXCEEDED,
-    /**
- * The cluster is temporarily unable to handle the request. The sender may retry.
- */
+    /** The cluster is temporarily unable to handle the request. The sender may retry. */
     UNAVAILABLE,
-    /**
- * An internal error: a bug in Sealift, or a result that is too large for Kafka.
- */
+    /** An internal error: a bug in Sealift, or a result that is too large for Kafka. */
     INTERNAL;
 
-    /**
- * Returns the HTTP status code for this kind of refusal.
- */
+    /** Returns the HTTP status code for this kind of refusal. */
     public int status() {
       return switch (this) {
         case INVALID -> 400;

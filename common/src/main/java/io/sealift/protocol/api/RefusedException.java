@@ -1,8 +1,6 @@
 package io.sealift.protocol.api;
 
-/**
- * Thrown when a request is refused. A refused request changes nothing.
- */
+/** Thrown when a request is refused. A refused request changes nothing. */
 public class RefusedException extends RuntimeException {
   private final transient Refusal refusal;
 
@@ -39,9 +37,7 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(RefusalReason.NOT_PERMITTED, field, text);
   }
 
-  /**
- * Creates a refusal for a request that a limit or policy forbids, whoever the caller is.
- */
+  /** Creates a refusal for a request that a limit or policy forbids, whoever the caller is. */
   public static RefusedException forbidden(String field, String text) {
     return new RefusedException(RefusalReason.FORBIDDEN, field, text);
   }

@@ -70,16 +70,19 @@ public final class RegionApi {
   public record RegionsChange(List<String> regions, RegionChange change) {}
 
   /**
- * The data and work that would be lost or affected if the region were removed.
- * @param images the number of its finished images
- * @param onlyCopies the images and single snapshots that no other region has, in words; at most 1000
- * @param keys the number of users' keys
- * @param holds the number of linked disks that read its images
- * @param jobs the number of running copies and imports that would fail
- * @param rules the image names, as {@code account/name}, whose replication rules list the region
- * @param hubOf the regions that fetch through it
- * @param offlineLimit whether the site has a limit for working offline. Without it, a removed site keeps serving its hosts
- */
+   * The data and work that would be lost or affected if the region were removed.
+   *
+   * @param images the number of its finished images
+   * @param onlyCopies the images and single snapshots that no other region has, in words; at most
+   *     1000
+   * @param keys the number of users' keys
+   * @param holds the number of linked disks that read its images
+   * @param jobs the number of running copies and imports that would fail
+   * @param rules the image names, as {@code account/name}, whose replication rules list the region
+   * @param hubOf the regions that fetch through it
+   * @param offlineLimit whether the site has a limit for working offline. Without it, a removed
+   *     site keeps serving its hosts
+   */
   public record RegionRemovalJson(
       RegionId region,
       long images,

@@ -6,14 +6,18 @@ import java.util.Optional;
 
 /**
  * New settings of a region. Absent values remain unchanged.
+ *
  * @param via the hub from which the region fetches, or "none"
- * @param maxBytesPerSecond what the region may receive outside the time windows of its bandwidth calendar: 0 for nothing, or at least 65536
+ * @param maxBytesPerSecond what the region may receive outside the time windows of its bandwidth
+ *     calendar: 0 for nothing, or at least 65536
  * @param unlimited true removes that limit
  * @param windows replace all windows; at most 50
  * @param zone the time zone of the windows
- * @param scrubEverySeconds the interval between the starts of two scrubs, up to 31622400 seconds; 0 disables scrubbing
+ * @param scrubEverySeconds the interval between the starts of two scrubs, up to 31622400 seconds; 0
+ *     disables scrubbing
  * @param scrubBytesPerSecond the maximum read rate of a scrub; at least 1048576
- * @param maxOfflineSeconds 60 to 31622400 seconds that the site serves its hosts without a coordinator; 0 removes the limit
+ * @param maxOfflineSeconds 60 to 31622400 seconds that the site serves its hosts without a
+ *     coordinator; 0 removes the limit
  */
 @RecordBuilder
 public record RegionChange(

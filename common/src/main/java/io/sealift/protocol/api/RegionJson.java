@@ -9,25 +9,30 @@ import java.util.Optional;
 
 /**
  * A region as users see it.
+ *
  * @param agents number of running agents
  * @param lastSeenAt when an agent was last heard; absent if that is not known
- * @param program the oldest Sealift release among the running agents, or else the last known release
+ * @param program the oldest Sealift release among the running agents, or else the last known
+ *     release
  * @param store absent while no agent runs
  * @param keyProtection absent while no agent runs
  * @param storeFreeBytes exactly 1 PiB for a bucket without a limit
- * @param storeMissing whether the agents cannot find the region's store, so that no image in the region can be used
+ * @param storeMissing whether the agents cannot find the region's store, so that no image in the
+ *     region can be used
  * @param storeUnknown whether the store has snapshots of a lost journal, until a rebuild
  * @param keyRing whether the agents have the key ring with all keys that the cluster knows
  * @param keyRingProblem why an agent refuses the key ring; only for administrators
  * @param running number of targets that are being created in the region
  * @param waiting number of targets in the region's queue
  * @param bytesPerSecond plain bytes that are being copied to the region
- * @param damagedSnapshots number of damaged snapshots of the caller's account; for administrators, of all accounts
+ * @param damagedSnapshots number of damaged snapshots of the caller's account; for administrators,
+ *     of all accounts
  * @param lostImages number of lost images of the same accounts
  * @param brokenImages up to 10 of their damaged and lost images
  * @param via the hub from which the region fetches
  * @param limitBytesPerSecond the calendar's rate now: 0 for off, absent for no limit
- * @param maxOfflineSeconds how long the site serves its hosts without a coordinator; absent for no limit
+ * @param maxOfflineSeconds how long the site serves its hosts without a coordinator; absent for no
+ *     limit
  */
 public record RegionJson(
     RegionId region,

@@ -42,8 +42,9 @@ public record Remedy(String purpose, String command, List<String> arguments) {
   }
 
   /**
- * Returns a remedy that suggests the {@code restore} command with its required arguments and the given options.
- */
+   * Returns a remedy that suggests the {@code restore} command with its required arguments and the
+   * given options.
+   */
   public static Remedy restore(String purpose, String... options) {
     Stream<String> needed = Stream.of("FILE", "--recovery-key", "KEYFILE");
     return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());

@@ -8,16 +8,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps that remain after a backup was restored. Once all are done, only the regions' comparisons are still listed, until they are archived.
+ * The steps that remain after a backup was restored. Once all are done, only the regions'
+ * comparisons are still listed, until they are archived.
+ *
  * @param restoredAt absent if no restore is unfinished
- * @param loss how the head office has noticed that it has lost decisions; absent after the restore of a backup
- * @param confirmed false while access keys and shares are suspended, and replication rules neither release nor delete versions
+ * @param loss how the head office has noticed that it has lost decisions; absent after the restore
+ *     of a backup
+ * @param confirmed false while access keys and shares are suspended, and replication rules neither
+ *     release nor delete versions
  * @param accessKeys the suspended access keys
  * @param shares the suspended shares
- * @param suspendedRegions added regions that may have been removed after the backup; {@code region:NAME} names one
+ * @param suspendedRegions added regions that may have been removed after the backup; {@code
+ *     region:NAME} names one
  * @param keyChanges the changes of keys that were unfinished in the backup, and may never be made
  * @param recovered the revocations that the head office had lost, and that sites have proved
- * @param doubtful the suspended rights and the replication rules ({@code OWNER/NAME}) that may have lost a revocation, because a site has not reported yet or has not kept its revocations
+ * @param doubtful the suspended rights and the replication rules ({@code OWNER/NAME}) that may have
+ *     lost a revocation, because a site has not reported yet or has not kept its revocations
  */
 public record RestoreJson(
     Optional<Instant> restoredAt,
@@ -40,10 +46,13 @@ public record RestoreJson(
   public record RecoveredRevocation(String kind, String name, RegionId provedBy) {}
 
   /**
- * A replication rule whose releases and deletions are paused until an administrator confirms the restore.
- * @param waiting the versions that may be released after the confirmation
- * @param expiring the versions that will be deleted after those releases, once the grace period has passed
- */
+   * A replication rule whose releases and deletions are paused until an administrator confirms the
+   * restore.
+   *
+   * @param waiting the versions that may be released after the confirmation
+   * @param expiring the versions that will be deleted after those releases, once the grace period
+   *     has passed
+   */
   public record HeldRule(
       AccountId owner,
       String name,
@@ -53,10 +62,12 @@ public record RestoreJson(
       List<Integer> expiring) {}
 
   /**
- * The comparison of a region's catalogue with its store and key ring after a restore.
- * @param compared whether the comparison has finished; the region's jobs and deletions wait for that
- * @param operation absent until the region has had an agent
- */
+   * The comparison of a region's catalogue with its store and key ring after a restore.
+   *
+   * @param compared whether the comparison has finished; the region's jobs and deletions wait for
+   *     that
+   * @param operation absent until the region has had an agent
+   */
   public record RegionComparison(
       RegionId region, boolean compared, Optional<OperationJson> operation) {}
 
@@ -73,11 +84,12 @@ public record RestoreJson(
       Optional<String> description) {}
 
   /**
- * A share from a restored backup, which is suspended until an administrator confirms it.
- * @param share the identifier with which to confirm the share: {@code IMAGE:ACCOUNT}
- * @param name the name of the image, or a version as {@code web:7}
- * @param region absent for a share of a name or a version
- */
+   * A share from a restored backup, which is suspended until an administrator confirms it.
+   *
+   * @param share the identifier with which to confirm the share: {@code IMAGE:ACCOUNT}
+   * @param name the name of the image, or a version as {@code web:7}
+   * @param region absent for a share of a name or a version
+   */
   public record SuspendedShare(
       String share,
       Optional<ImageId> imageId,

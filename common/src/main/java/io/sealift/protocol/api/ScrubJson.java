@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * The schedule and status of a region's scrub, which regularly checks all snapshots for damage.
+ *
  * @param everySeconds time between the starts of two checks; 0 if they are off
  * @param bytesPerSecond the limit for reading. The check is slower while copies use the region
  * @param nextAt when the next check starts; absent while one runs, and if the region is empty

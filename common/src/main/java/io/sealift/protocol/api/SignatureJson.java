@@ -15,9 +15,7 @@ import java.util.Optional;
 public record SignatureJson(
     String signer, Optional<String> signerName, String text, String signature) {
 
-  /**
- * Returns the signer for display: the key's name, if known, and its fingerprint.
- */
+  /** Returns the signer for display: the key's name, if known, and its fingerprint. */
   public String words() {
     return signerName.map(name -> "%s (%s)".formatted(name, signer)).orElse(signer);
   }

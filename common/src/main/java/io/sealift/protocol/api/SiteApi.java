@@ -65,10 +65,13 @@ public final class SiteApi {
   }
 
   /**
- * @param expiresInSeconds how long the join token is valid: 1 to 3600, by default 3600
- * @param keyRing a backup of the region's key ring for the joining machine, encrypted with a key that serves only this join, in base64
- * @param imagesOf the account whose images the joining machine may pull, or {@code none} to give the machine no login. Defaults to the account last chosen for the region, or else to the caller's account
- */
+   * @param expiresInSeconds how long the join token is valid: 1 to 3600, by default 3600
+   * @param keyRing a backup of the region's key ring for the joining machine, encrypted with a key
+   *     that serves only this join, in base64
+   * @param imagesOf the account whose images the joining machine may pull, or {@code none} to give
+   *     the machine no login. Defaults to the account last chosen for the region, or else to the
+   *     caller's account
+   */
   public record NewJoinToken(
       Optional<Long> expiresInSeconds, Optional<String> keyRing, Optional<String> imagesOf) {
     public static final String NO_ACCOUNT = "none";
@@ -101,13 +104,13 @@ public final class SiteApi {
   }
 
   /**
- * @param kafka the addresses of the brokers
- * @param storeId the store that the machine needs; absent for a new region
- * @param keyRingId the key ring that the machine needs; absent for a new region
- * @param agents the region's running agents
- * @param links the network links from and to the region
- * @param imagesOf the account whose images the machine's login can pull; absent for no login
- */
+   * @param kafka the addresses of the brokers
+   * @param storeId the store that the machine needs; absent for a new region
+   * @param keyRingId the key ring that the machine needs; absent for a new region
+   * @param agents the region's running agents
+   * @param links the network links from and to the region
+   * @param imagesOf the account whose images the machine's login can pull; absent for no login
+   */
   public record JoinStatusJson(
       RegionId region,
       String kafka,

@@ -16,18 +16,22 @@ import java.util.Optional;
 public record SitesJson(
     AccountApi.SessionJson session, List<String> signingKeys, List<SiteJson> sites) {
   /**
- * A region's agents, and whether their view of images and rights is up to date.
- * @param agents the running agents, followed by the disconnected agents that may still serve hosts
- * @param behind why the site may still serve an older view: its hosts do not get new releases, and keep withdrawn rights. Absent if it has applied all changes
- */
+   * A region's agents, and whether their view of images and rights is up to date.
+   *
+   * @param agents the running agents, followed by the disconnected agents that may still serve
+   *     hosts
+   * @param behind why the site may still serve an older view: its hosts do not get new releases,
+   *     and keep withdrawn rights. Absent if it has applied all changes
+   */
   public record SiteJson(RegionId region, List<SiteAgentJson> agents, Optional<String> behind) {}
 
   /**
- * An agent that answers hosts.
- * @param endpoint its control port
- * @param publicKey the agent's long-term Ed25519 key, with which hosts verify its certificate
- * @param others the agent's alternative addresses
- */
+   * An agent that answers hosts.
+   *
+   * @param endpoint its control port
+   * @param publicKey the agent's long-term Ed25519 key, with which hosts verify its certificate
+   * @param others the agent's alternative addresses
+   */
   public record SiteAgentJson(
       Endpoint endpoint, String publicKey, Optional<OtherAddresses> others) {}
 }

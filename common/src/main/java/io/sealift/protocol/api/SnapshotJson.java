@@ -12,9 +12,11 @@ import java.util.Optional;
 
 /**
  * A snapshot as users see it. Snapshots with the region's default key show no key.
+ *
  * @param statusReason why a finished snapshot cannot be used
  * @param storedBytes the size of its files, which are compressed
- * @param digest the hash of the snapshot's plain bytes. During an import, the value comes from the client and is not verified yet
+ * @param digest the hash of the snapshot's plain bytes. During an import, the value comes from the
+ *     client and is not verified yet
  * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
  * @param imageIds the images that use the snapshot
  */

@@ -10,13 +10,18 @@ import java.util.Optional;
 
 /**
  * A target as users see it.
+ *
  * @param via the hub that the target reads, in place of the job's source
- * @param base the similar image that the target uses, while it exists. For several disks, that of the first disk that has one
+ * @param base the similar image that the target uses, while it exists. For several disks, that of
+ *     the first disk that has one
  * @param progress 0 to 100 percent
- * @param bytesTransferred how many bytes the region has received for finished segments. Less than their size if it had an older version of the image; absent if the target failed or was cancelled
+ * @param bytesTransferred how many bytes the region has received for finished segments. Less than
+ *     their size if it had an older version of the image; absent if the target failed or was
+ *     cancelled
  * @param queuePlace 1 for the next target of its region; only while the target waits
  * @param attempts number of rounds; each retry by the user starts another one
- * @param waitingReason the problem that the target waits for; only NO_DATA requires action by the user
+ * @param waitingReason the problem that the target waits for; only NO_DATA requires action by the
+ *     user
  */
 @RecordBuilder
 public record TargetJson(

@@ -3,9 +3,7 @@ package io.sealift.protocol.api;
 import io.sealift.protocol.message.StrictJson;
 import java.util.Locale;
 
-/**
- * The state of a target, as shown to users and in metrics.
- */
+/** The state of a target, as shown to users and in metrics. */
 public enum TargetStateName {
   WAITING,
   PREFLIGHT,
@@ -16,9 +14,7 @@ public enum TargetStateName {
   CREATE_FAILED,
   CANCELLED;
 
-  /**
- * Returns the constant for one of the journal's target state classes.
- */
+  /** Returns the constant for one of the journal's target state classes. */
   public static TargetStateName of(Class<?> typeOfState) {
     return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
   }

@@ -8,9 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The history of each target of a job, in the order in which the request listed the targets.
- */
+/** The history of each target of a job, in the order in which the request listed the targets. */
 public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
 
   /**
@@ -23,9 +21,7 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
   public record TargetTimeline(
       RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {}
 
-  /**
- * A state of a target, and the time at which the target entered it.
- */
+  /** A state of a target, and the time at which the target entered it. */
   public record Step(
       OpenEnum<TargetStateName> state, Instant at, Optional<OpenEnum<FailureCode>> code) {}
 

@@ -31,9 +31,10 @@ public final class TransferApi {
   public record UploadComplete(List<UploadedDisk> disks) {}
 
   /**
- * A reader received bytes that do not match the digest.
- * @param snapshotId the affected disk's id, from the download response
- */
+   * A reader received bytes that do not match the digest.
+   *
+   * @param snapshotId the affected disk's id, from the download response
+   */
   public record MismatchReport(SnapshotId snapshotId) {}
 
   /** The segments of an uploaded disk that contain data. */
@@ -44,9 +45,10 @@ public final class TransferApi {
   }
 
   /**
- * The agent to which a client uploads an import, with a ticket for each disk.
- * @param others the agent's alternative addresses
- */
+   * The agent to which a client uploads an import, with a ticket for each disk.
+   *
+   * @param others the agent's alternative addresses
+   */
   public record UploadJson(
       Endpoint endpoint,
       String certificateSha256,
@@ -61,12 +63,14 @@ public final class TransferApi {
       List<SegmentFileName> sealedSegments) {}
 
   /**
- * The agent from which a client downloads an image, with a ticket for each disk.
- * @param region the region that serves the data; for an unfinished copy, the source region
- * @param transfer the transfer mode that the cluster's settings select: {@code auto}, {@code plain}, {@code compact} or {@code full}
- * @param notice says that the data comes from another copy, and why
- * @param others the agent's alternative addresses
- */
+   * The agent from which a client downloads an image, with a ticket for each disk.
+   *
+   * @param region the region that serves the data; for an unfinished copy, the source region
+   * @param transfer the transfer mode that the cluster's settings select: {@code auto}, {@code
+   *     plain}, {@code compact} or {@code full}
+   * @param notice says that the data comes from another copy, and why
+   * @param others the agent's alternative addresses
+   */
   public record DownloadJson(
       Endpoint endpoint,
       String certificateSha256,
@@ -77,9 +81,11 @@ public final class TransferApi {
       Optional<OtherAddresses> others) {}
 
   /**
- * A disk to download.
- * @param digest the disk's digest. Clients verify the agent's list of segment hashes against it, and each block against that list
- */
+   * A disk to download.
+   *
+   * @param digest the disk's digest. Clients verify the agent's list of segment hashes against it,
+   *     and each block against that list
+   */
   public record DownloadDiskJson(
       SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest, String ticket) {}
 

@@ -55,24 +55,33 @@ public final class VersionApi {
       List<PlannedCopy> regionDeletions) {}
 
   /**
- * Sets or changes the replication rule of an image name. Absent fields keep their values.
- * @param name the name of one of your images
- * @param allRegions true for all regions, also those that are added later
- * @param targets the target regions; with allRegions, list only the regions for which you choose a key
- * @param optional the regions that a release does not wait for
- * @param keep how many released versions to keep, 1 to 10000; older ones are deleted
- * @param keepAll true to delete nothing, as a new rule does
- * @param keepIn overrides of {@code keep} for single regions; replaces all earlier overrides
- * @param maxWaitSeconds how long a release waits for an absent region, counted from the last contact: 0 to 31622400 seconds; initially one day
- * @param waitForever true if releases never leave an absent region out
- * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; initially one day
- * @param manual true if a user must release each version
- * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how imports and copies send blocks. With auto, the initial value, the cluster's settings decide. By default, the sites then get patches
- * @param dryRun true to change nothing
- * @param trust up to 32 public SSH keys, each as the line of its {@code .pub} file. The rule then copies and releases only versions that one of them has signed. Replaces all earlier keys; if the list is empty, as in a new rule, no signature is needed
- * @param add regions to add to the rule, or whose key changes
- * @param remove regions to remove from the rule, even if it covers all regions. They get no new copies, and retention still applies to their images
- */
+   * Sets or changes the replication rule of an image name. Absent fields keep their values.
+   *
+   * @param name the name of one of your images
+   * @param allRegions true for all regions, also those that are added later
+   * @param targets the target regions; with allRegions, list only the regions for which you choose
+   *     a key
+   * @param optional the regions that a release does not wait for
+   * @param keep how many released versions to keep, 1 to 10000; older ones are deleted
+   * @param keepAll true to delete nothing, as a new rule does
+   * @param keepIn overrides of {@code keep} for single regions; replaces all earlier overrides
+   * @param maxWaitSeconds how long a release waits for an absent region, counted from the last
+   *     contact: 0 to 31622400 seconds; initially one day
+   * @param waitForever true if releases never leave an absent region out
+   * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion;
+   *     initially one day
+   * @param manual true if a user must release each version
+   * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how imports and
+   *     copies send blocks. With auto, the initial value, the cluster's settings decide. By
+   *     default, the sites then get patches
+   * @param dryRun true to change nothing
+   * @param trust up to 32 public SSH keys, each as the line of its {@code .pub} file. The rule then
+   *     copies and releases only versions that one of them has signed. Replaces all earlier keys;
+   *     if the list is empty, as in a new rule, no signature is needed
+   * @param add regions to add to the rule, or whose key changes
+   * @param remove regions to remove from the rule, even if it covers all regions. They get no new
+   *     copies, and retention still applies to their images
+   */
   public record RuleChange(
       String name,
       Optional<Boolean> allRegions,
@@ -96,16 +105,19 @@ public final class VersionApi {
   public record NameChoice(String name) {}
 
   /**
- * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
- * @param force true to allow: releasing a version that is missing in required regions; withdrawing the latest version without a complete earlier one; withdrawing an unknown digest
- */
+   * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
+   * @param force true to allow: releasing a version that is missing in required regions;
+   *     withdrawing the latest version without a complete earlier one; withdrawing an unknown
+   *     digest
+   */
   public record VersionChange(String image, Optional<Boolean> force) {}
 
   /**
- * @param image a version, as {@code web:7}. A bare name is accepted only if it has a single version, or with allVersions
- * @param region the region to delete from; by default, all regions
- * @param force true to delete in spite of holds; their linked disks stop working
- */
+   * @param image a version, as {@code web:7}. A bare name is accepted only if it has a single
+   *     version, or with allVersions
+   * @param region the region to delete from; by default, all regions
+   * @param force true to delete in spite of holds; their linked disks stop working
+   */
   public record VersionDeletion(
       String image,
       Optional<String> region,
@@ -158,8 +170,8 @@ public final class VersionApi {
   public record ShareDrop(String image) {}
 
   /**
- * @param image the name, version (such as {@code web:7}) or image id whose shares were changed
- */
+   * @param image the name, version (such as {@code web:7}) or image id whose shares were changed
+   */
   public record SharesChanged(String image) {}
 
   /**

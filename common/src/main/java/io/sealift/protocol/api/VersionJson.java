@@ -11,7 +11,9 @@ import java.util.Optional;
 
 /**
  * One version, and its state in each region.
- * @param digest the hash of the disks' plain bytes; absent if the import has failed. During the import, the value comes from the client and is not verified yet
+ *
+ * @param digest the hash of the disks' plain bytes; absent if the import has failed. During the
+ *     import, the value comes from the client and is not verified yet
  * @param sizeBytes the size of all its disks
  * @param deleteAt when retention deletes it, unless it is pinned before
  * @param waitsFor the required regions that do not have it yet, unless they are left out
@@ -63,15 +65,17 @@ public record VersionJson(
   }
 
   /**
- * A version in one region.
- * @param state the status of its image there
- * @param progress 0 to 100 percent
- * @param reason why the image is waiting, is unusable, or is kept by retention
- * @param paused true while its copy is paused, and otherwise absent
- * @param bytesTotal the size of its blocks with data; only for a finished image
- * @param bytesTransferred how many bytes the region has received; absent for an image that a rebuild discovered
- * @param storedBytes the size of its files, which are compressed; only for a finished image
- */
+   * A version in one region.
+   *
+   * @param state the status of its image there
+   * @param progress 0 to 100 percent
+   * @param reason why the image is waiting, is unusable, or is kept by retention
+   * @param paused true while its copy is paused, and otherwise absent
+   * @param bytesTotal the size of its blocks with data; only for a finished image
+   * @param bytesTransferred how many bytes the region has received; absent for an image that a
+   *     rebuild discovered
+   * @param storedBytes the size of its files, which are compressed; only for a finished image
+   */
   @RecordBuilder
   public record VersionCopy(
       RegionId region,

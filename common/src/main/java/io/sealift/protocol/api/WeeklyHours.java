@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Hours that repeat every week, as {@code mon-fri 08:00-18:00} or {@code sat,sun}. If the end is before the start, the period ends on the next day.
+ * Hours that repeat every week, as {@code mon-fri 08:00-18:00} or {@code sat,sun}. If the end is
+ * before the start, the period ends on the next day.
+ *
  * @param days on which the hours start
  * @param from the start time, in minutes after midnight
  * @param minutes the duration in wall-clock minutes, 1 to 1440

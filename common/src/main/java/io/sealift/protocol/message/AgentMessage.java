@@ -13,31 +13,34 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A message from an agent about itself, on its region's compacted topic {@code sealift.agents.<region>}. Only coordinators read it. When the agent stops, a tombstone removes the message.
+ * A message from an agent about itself, on its region's compacted topic {@code
+ * sealift.agents.<region>}. Only coordinators read it. When the agent stops, a tombstone removes
+ * the message.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-public sealed interface AgentMessage extends RegionMessage {
-  /**
- * The heartbeat timeout for a busy agent, which sends a heartbeat every two seconds.
- */
+public sealed interface AgentMessage extends MessageFromRegion {
+  /** The heartbeat timeout for a busy agent, which sends a heartbeat every two seconds. */
   Duration SILENCE = Duration.ofSeconds(8);
 
   /**
- * The heartbeat interval of a resting (idle) agent. It is below the two minutes after which NAT routers drop idle connections.
- */
+   * The heartbeat interval of a resting (idle) agent. It is below the two minutes after which NAT
+   * routers drop idle connections.
+   */
   Duration REST = Duration.ofMinutes(1);
 
   /**
- * The heartbeat timeout for a resting (idle) agent. It is long enough to tolerate one lost heartbeat.
- */
+   * The heartbeat timeout for a resting (idle) agent. It is long enough to tolerate one lost
+   * heartbeat.
+   */
   Duration RESTING_SILENCE = Duration.ofSeconds(150);
 
   /** A resting agent repeats an unchanged report after this time. */
   Duration RESTING_REPEAT = Duration.ofHours(1);
 
   /**
- * The seconds of silence after which other agents treat an agent as gone. The timeout is long enough to tolerate a short outage.
- */
+   * The seconds of silence after which other agents treat an agent as gone. The timeout is long
+   * enough to tolerate a short outage.
+   */
   int ADDRESS_SILENCE_SECONDS = 75;
 
   /**
@@ -49,21 +52,27 @@ public sealed interface AgentMessage extends RegionMessage {
   AgentId agentId();
 
   /**
- * An agent's heartbeat. Sent at startup and then every two seconds, or every minute while the agent is idle.
- * @param store the agent's store, which a coordinator has accepted
- * @param blockEndpoint serves sealed segments to other agents, and carries users' transfers
- * @param controlEndpoint serves grants and announcements of transfers over TLS, with the certificate below
- * @param ownEndpoint the control port at the machine's own address, if that differs from the configured address. It distinguishes cloned machines, which have identical settings
- * @param certificateSha256 digest of the control endpoint's certificate, 64 hexadecimal digits; clients accept only this certificate
- * @param grantPublicKey X25519 key for HPKE, raw 32 bytes in base64
- * @param signingPublicKey Ed25519 key for the agent's signatures, X.509 encoding in base64
- * @param slots how many attempts can run at once
- * @param freeSlots how many of the slots are idle now
- * @param resting whether the agent takes tasks only after a roll call
- * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
- * @param sealBytesPerSecond measured by the self-test at start
- * @param seen the journal position of the agent's view. The head office checks it before using the agent, to detect lost journal records
- */
+   * An agent's heartbeat. Sent at startup and then every two seconds, or every minute while the
+   * agent is idle.
+   *
+   * @param store the agent's store, which a coordinator has accepted
+   * @param blockEndpoint serves sealed segments to other agents, and carries users' transfers
+   * @param controlEndpoint serves grants and announcements of transfers over TLS, with the
+   *     certificate below
+   * @param ownEndpoint the control port at the machine's own address, if that differs from the
+   *     configured address. It distinguishes cloned machines, which have identical settings
+   * @param certificateSha256 digest of the control endpoint's certificate, 64 hexadecimal digits;
+   *     clients accept only this certificate
+   * @param grantPublicKey X25519 key for HPKE, raw 32 bytes in base64
+   * @param signingPublicKey Ed25519 key for the agent's signatures, X.509 encoding in base64
+   * @param slots how many attempts can run at once
+   * @param freeSlots how many of the slots are idle now
+   * @param resting whether the agent takes tasks only after a roll call
+   * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
+   * @param sealBytesPerSecond measured by the self-test at start
+   * @param seen the journal position of the agent's view. The head office checks it before using
+   *     the agent, to detect lost journal records
+   */
   @RecordBuilder
   record AgentRegistered(
       AgentId agentId,
@@ -102,8 +111,9 @@ public sealed interface AgentMessage extends RegionMessage {
     }
 
     /**
- * Returns the heartbeat timeout: the agent is considered gone unless it registers again within this time.
- */
+     * Returns the heartbeat timeout: the agent is considered gone unless it registers again within
+     * this time.
+     */
     public Duration silence() {
       return resting ? RESTING_SILENCE : SILENCE;
     }
@@ -145,14 +155,15 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
- * Reports the agent's Kafka client certificate, so that coordinators can warn before it expires. When renewal is due, a coordinator that holds the CA key responds with {@link DirectiveMessage.CertificateRenewed}.
- * @param certificate in PEM, at most 16,384 characters
- */
+   * Reports the agent's Kafka client certificate, so that coordinators can warn before it expires.
+   * When renewal is due, a coordinator that holds the CA key responds with {@link
+   * DirectiveMessage.CertificateRenewed}.
+   *
+   * @param certificate in PEM, at most 16,384 characters
+   */
   record CertificateHeld(AgentId agentId, RegionId region, String certificate)
       implements AgentMessage {
-    /**
- * How often an agent sends this message, unless it is resting (idle).
- */
+    /** How often an agent sends this message, unless it is resting (idle). */
     public static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private static final int MAX_CHARACTERS = 16 << 10;
@@ -165,12 +176,15 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
- * Reports which view the agent serves, and the address and public key with which hosts reach and authenticate it. Sent after each change, and then every minute. The record stays when the agent stops.
- * @param publicKey Ed25519; it lasts across restarts
- * @param viewId the id of the view that is saved on disk; empty before the first view
- * @param usedAccessKeys up to 100 keys that hosts have used since the last message
- * @param unsavedViewId a newer view that the agent serves, but cannot save
- */
+   * Reports which view the agent serves, and the address and public key with which hosts reach and
+   * authenticate it. Sent after each change, and then every minute. The record stays when the agent
+   * stops.
+   *
+   * @param publicKey Ed25519; it lasts across restarts
+   * @param viewId the id of the view that is saved on disk; empty before the first view
+   * @param usedAccessKeys up to 100 keys that hosts have used since the last message
+   * @param unsavedViewId a newer view that the agent serves, but cannot save
+   */
   record ViewApplied(
       AgentId agentId,
       RegionId region,
@@ -205,14 +219,18 @@ public sealed interface AgentMessage extends RegionMessage {
       implements AgentMessage {}
 
   /**
- * The state of a site's backups. Sent after each change, and then every minute. All ids and hashes have 32 hexadecimal digits.
- * @param bootId shows whether the site is on the head office's machine
- * @param recoveryKey the fingerprint of the recovery key that the site trusts; absent until there is one
- * @param keyRing a hash that changes with the key ring; absent while the ring is missing or outdated
- * @param held the site's newest backup of the head office
- * @param receiving the id of the head office's backup that the site is receiving now
- * @param receivedBytes how many bytes of the incoming backup have arrived
- */
+   * The state of a site's backups. Sent after each change, and then every minute. All ids and
+   * hashes have 32 hexadecimal digits.
+   *
+   * @param bootId shows whether the site is on the head office's machine
+   * @param recoveryKey the fingerprint of the recovery key that the site trusts; absent until there
+   *     is one
+   * @param keyRing a hash that changes with the key ring; absent while the ring is missing or
+   *     outdated
+   * @param held the site's newest backup of the head office
+   * @param receiving the id of the head office's backup that the site is receiving now
+   * @param receivedBytes how many bytes of the incoming backup have arrived
+   */
   record BackupsChecked(
       AgentId agentId,
       RegionId region,
@@ -255,10 +273,12 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
- * The doctor's result and the recent log. Sent on request, at the start, after an absence, and when a verdict changes.
- * @param request the number of the last request for a diagnosis that the agent has received, or 0
- * @param absences the periods in which the agent was offline, oldest first
- */
+   * The doctor's result and the recent log. Sent on request, at the start, after an absence, and
+   * when a verdict changes.
+   *
+   * @param request the number of the last request for a diagnosis that the agent has received, or 0
+   * @param absences the periods in which the agent was offline, oldest first
+   */
   record SiteDiagnosed(
       AgentId agentId,
       RegionId region,

@@ -47,8 +47,9 @@ public class AgentRegistry {
     }
 
     /**
- * Whether the last registration is within {@code lately} of now, in either direction. A registration can lie in the future if the clock was set back.
- */
+     * Whether the last registration is within {@code lately} of now, in either direction. A
+     * registration can lie in the future if the clock was set back.
+     */
     public boolean isWithin(Duration lately, Instant now) {
       return Duration.between(at, now).abs().compareTo(lately) <= 0;
     }
@@ -114,9 +115,11 @@ public class AgentRegistry {
   }
 
   /**
- * Records that a roll call was sent to the region. Its resting agents must now register within the short timeout of busy agents, or they count as gone.
- * @return true if this is the first roll call for at least one resting agent
- */
+   * Records that a roll call was sent to the region. Its resting agents must now register within
+   * the short timeout of busy agents, or they count as gone.
+   *
+   * @return true if this is the first roll call for at least one resting agent
+   */
   public synchronized boolean recordRollCall(RegionId region, Instant now) {
     List<LastRegistration> resting =
         of(region).stream()

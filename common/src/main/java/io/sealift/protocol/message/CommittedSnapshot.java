@@ -74,8 +74,9 @@ public record CommittedSnapshot(
   }
 
   /**
- * Whether the reported segments and sizes are plausible for a disk of this geometry. The values come from an untrusted region, and determine tasks and space reservations in other regions.
- */
+   * Whether the reported segments and sizes are plausible for a disk of this geometry. The values
+   * come from an untrusted region, and determine tasks and space reservations in other regions.
+   */
   public boolean fits(SnapshotGeometry geometry) {
     return dataSegments.length() == 2 * BlockBitmap.bytesFor(geometry.segmentCount())
         && segments().length() <= geometry.segmentCount()

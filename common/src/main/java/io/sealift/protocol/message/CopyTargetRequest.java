@@ -8,13 +8,17 @@ import java.util.Optional;
 
 /**
  * One target of a {@link CopyRequest}. The engine checks the fields.
+ *
  * @param region the target region's id
- * @param encrypt whether to encrypt the copy with a key of the target region's key service ({@code Copy and Encrypt}); by default, the copy is encrypted like its source
+ * @param encrypt whether to encrypt the copy with a key of the target region's key service ({@code
+ *     Copy and Encrypt}); by default, the copy is encrypted like its source
  * @param keyId the customer key, only with {@code encrypt}; by default, the region's service key
  * @param name the copy's name, 2 to 128 characters; by default, the source's name
  * @param tags added to the source's tags; for the same key, these values are used
- * @param retentionDays 1 to 65536 days that the copy of a snapshot should be kept, without a limit by default. The value is only shown: nothing is deleted
- * @param baseId an older version in the target region: an image, or for the copy of a snapshot, a snapshot. Blocks that it already has are not transferred. By default, the engine chooses one
+ * @param retentionDays 1 to 65536 days that the copy of a snapshot should be kept, without a limit
+ *     by default. The value is only shown: nothing is deleted
+ * @param baseId an older version in the target region: an image, or for the copy of a snapshot, a
+ *     snapshot. Blocks that it already has are not transferred. By default, the engine chooses one
  */
 @RecordBuilder
 public record CopyTargetRequest(

@@ -64,15 +64,18 @@ public sealed interface DirectiveMessage {
     public static final String KIND = "ticket-key/";
 
     /**
- * How many of its once-a-minute announcements a coordinator may miss before another coordinator removes its ticket key.
- */
+     * How many of its once-a-minute announcements a coordinator may miss before another coordinator
+     * removes its ticket key.
+     */
     public static final int MISSED_ANNOUNCEMENTS = 6;
 
     /**
- * Returns a copy with wall-clock times added. Redundant times are omitted to keep the message small.
- * @param now the coordinator's wall-clock time
- * @param sure a time that has certainly been reached, even if the clock has jumped ahead
- */
+     * Returns a copy with wall-clock times added. Redundant times are omitted to keep the message
+     * small.
+     *
+     * @param now the coordinator's wall-clock time
+     * @param sure a time that has certainly been reached, even if the clock has jumped ahead
+     */
     public TicketKey with(Instant now, Instant sure) {
       Optional<Instant> wall =
           Duration.between(at, now).abs().toSeconds() > 0 ? Optional.of(now) : Optional.empty();
@@ -117,15 +120,19 @@ public sealed interface DirectiveMessage {
   }
 
   /**
- * The only key ring that a region's agents may use.
- * @param ringId empty while the region has none. The first ring that an agent reports becomes the region's
- * @param givenUpAt when an administrator last declared keys of the region lost
- * @param inOrder whether the journal knows of no problem with the ring
- * @param mayDestroy whether agents may destroy keys. False while a restore waits for its confirmation
- * @param mayRotate whether keys may be rotated. False while stored snapshots may use key versions that are unknown to both the journal and the key ring
- * @param needed the key versions that stored snapshots use, but that are missing from the journal
- * @param needsVault whether the region has disks that only Vault opens
- */
+   * The only key ring that a region's agents may use.
+   *
+   * @param ringId empty while the region has none. The first ring that an agent reports becomes the
+   *     region's
+   * @param givenUpAt when an administrator last declared keys of the region lost
+   * @param inOrder whether the journal knows of no problem with the ring
+   * @param mayDestroy whether agents may destroy keys. False while a restore waits for its
+   *     confirmation
+   * @param mayRotate whether keys may be rotated. False while stored snapshots may use key versions
+   *     that are unknown to both the journal and the key ring
+   * @param needed the key versions that stored snapshots use, but that are missing from the journal
+   * @param needsVault whether the region has disks that only Vault opens
+   */
   record KeyRingAccepted(
       RegionId region,
       Optional<KeyRingId> ringId,
@@ -174,9 +181,11 @@ public sealed interface DirectiveMessage {
   }
 
   /**
- * Delivers a renewed certificate to a region. Only the agents with the matching private key install it.
- * @param certificate in PEM
- */
+   * Delivers a renewed certificate to a region. Only the agents with the matching private key
+   * install it.
+   *
+   * @param certificate in PEM
+   */
   record CertificateRenewed(RegionId region, String certificate) implements DirectiveMessage {
     @Override
     public String key() {
@@ -186,10 +195,13 @@ public sealed interface DirectiveMessage {
   }
 
   /**
- * Where other agents find an agent, and its public keys. Sent only after a change. The record is removed when the agent stops, or after an hour of silence.
- * @param agent the agent's registration, with placeholders in the fields that other agents do not need
- * @param silent whether the agent's heartbeats have stopped; the agent may still serve blocks
- */
+   * Where other agents find an agent, and its public keys. Sent only after a change. The record is
+   * removed when the agent stops, or after an hour of silence.
+   *
+   * @param agent the agent's registration, with placeholders in the fields that other agents do not
+   *     need
+   * @param silent whether the agent's heartbeats have stopped; the agent may still serve blocks
+   */
   record AgentAddress(AgentMessage.AgentRegistered agent, boolean silent)
       implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */

@@ -22,8 +22,9 @@ public record Endpoint(String host, int port) {
   }
 
   /**
- * Whether the host name is valid in a URL. Sites supply these names, and an invalid one would cause an exception later, when a URL is built.
- */
+   * Whether the host name is valid in a URL. Sites supply these names, and an invalid one would
+   * cause an exception later, when a URL is built.
+   */
   private static boolean fitsUrl(String host) {
     try {
       return new URI("https://" + host).getHost() != null;

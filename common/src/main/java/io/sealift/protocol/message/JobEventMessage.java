@@ -38,9 +38,7 @@ public record JobEventMessage(
     data = Map.copyOf(data);
   }
 
-  /**
- * Creates an event in the current version of the CloudEvents specification.
- */
+  /** Creates an event in the current version of the CloudEvents specification. */
   public static JobEventMessage of(
       String id, String type, String subject, Instant time, Map<String, Object> data) {
     return new JobEventMessage(

@@ -18,8 +18,9 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
   public static final int MOST_TERMS = 100;
 
   /**
- * A period in which one coordinator owned the engine, with the last journal revision of that period.
- */
+   * A period in which one coordinator owned the engine, with the last journal revision of that
+   * period.
+   */
   public record Term(String id, long revision) {}
 
   public JournalHistory {
@@ -36,7 +37,8 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
     if (seen.journal() != end.journal()) {
       return seen.journal() > end.journal();
     }
-    // A site that was offline for long may have seen a position from before the oldest retained term. That does not indicate lost records.
+    // A site that was offline for long may have seen a position from before the oldest retained
+    // term. That does not indicate lost records.
     boolean mayBeDropped =
         earlier.size() == MOST_TERMS && seen.revision() < earlier.get(0).revision();
     return !mayBeDropped

@@ -3,9 +3,12 @@ package io.sealift.protocol.message;
 import java.util.Optional;
 
 /**
- * Identifies a point in the journal's history. Sites and coordinators remember the newest position that they have seen, to detect when the journal has lost records.
+ * Identifies a point in the journal's history. Sites and coordinators remember the newest position
+ * that they have seen, to detect when the journal has lost records.
+ *
  * @param journal when the journal was created, restored or rebuilt, in milliseconds since 1970
- * @param term drawn at random each time that a coordinator takes over the engine. A head office that starts from older files reuses revision numbers, but in another term
+ * @param term drawn at random each time that a coordinator takes over the engine. A head office
+ *     that starts from older files reuses revision numbers, but in another term
  * @param revision grows with each change that may concern a view
  */
 public record JournalPosition(long journal, String term, long revision) {

@@ -39,15 +39,17 @@ public final class JsonMessageCodec<M> {
   }
 
   /**
- * Creates a strict codec, which rejects unknown fields. Use it to write messages, and to read messages from users.
- */
+   * Creates a strict codec, which rejects unknown fields. Use it to write messages, and to read
+   * messages from users.
+   */
   public static <M> JsonMessageCodec<M> of(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), false);
   }
 
   /**
- * Creates a strict codec: a message with unknown fields is rejected as needing a newer Sealift release.
- */
+   * Creates a strict codec: a message with unknown fields is rejected as needing a newer Sealift
+   * release.
+   */
   public static <M> JsonMessageCodec<M> whole(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), true);
   }

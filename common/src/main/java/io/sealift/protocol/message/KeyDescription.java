@@ -38,8 +38,9 @@ public record KeyDescription(
   }
 
   /**
- * Returns this description with the key versions of {@code other}, if {@code other} lists more versions.
- */
+   * Returns this description with the key versions of {@code other}, if {@code other} lists more
+   * versions.
+   */
   public KeyDescription withVersionsOf(KeyDescription other) {
     return other.version <= version ? this : withRotationOf(other);
   }
@@ -59,8 +60,10 @@ public record KeyDescription(
   }
 
   /**
- * Merges this description with an older one from a backup, so that the key is enabled only if both say so. If only the backup shows the key as disabled or scheduled for deletion, the result is disabled, with no deletion scheduled.
- */
+   * Merges this description with an older one from a backup, so that the key is enabled only if
+   * both say so. If only the backup shows the key as disabled or scheduled for deletion, the result
+   * is disabled, with no deletion scheduled.
+   */
   public KeyDescription reconciledWith(KeyDescription older) {
     return state != KeyState.ENABLED || older.state == KeyState.ENABLED
         ? this

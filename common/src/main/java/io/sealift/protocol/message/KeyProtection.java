@@ -5,12 +5,11 @@ import java.util.Optional;
 
 /**
  * How a region's keys are protected and whether they are usable, as reported by one agent.
+ *
  * @param problem why the keys cannot be used now, such as a sealed Vault; absent while they work
  */
 public record KeyProtection(Kind kind, Optional<UntrustedText> problem) {
-  /**
- * The default status: the keys are protected by a password file, and are usable.
- */
+  /** The default status: the keys are protected by a password file, and are usable. */
   public static final KeyProtection DEFAULT =
       new KeyProtection(Kind.PASSWORD_FILE, Optional.empty());
 

@@ -5,10 +5,13 @@ import io.sealift.model.KeyRingId;
 import java.util.List;
 
 /**
- * The differences between a key ring and the journal. Long lists are truncated, and continue in later reports.
+ * The differences between a key ring and the journal. Long lists are truncated, and continue in
+ * later reports.
+ *
  * @param missing the keys that lack versions in the ring
  * @param destroyed the keys that the ring destroyed after their waiting period
- * @param newer the region's own keys, the keys that the ring has in a newer form, and those that only the ring and the store know
+ * @param newer the region's own keys, the keys that the ring has in a newer form, and those that
+ *     only the ring and the store know
  */
 public record KeyRingDifferences(
     KeyRingId ringId, List<MissingKey> missing, List<KeyId> destroyed, List<KeyDescription> newer) {

@@ -13,9 +13,7 @@ import java.util.Optional;
  */
 public record KeyRotation(
     List<Instant> madeAt, Optional<Long> intervalSeconds, Optional<Instant> nextAt) {
-  /**
- * The rotation state of a key that has one version and no automatic rotation.
- */
+  /** The rotation state of a key that has one version and no automatic rotation. */
   public static final KeyRotation NONE =
       new KeyRotation(List.of(), Optional.empty(), Optional.empty());
 

@@ -6,8 +6,10 @@ import java.util.Optional;
 
 /**
  * Whether an agent reaches both ports of an agent in another region.
+ *
  * @param source the other region
- * @param certificateSha256 the certificate hash of the probed agent, which changes when that agent restarts
+ * @param certificateSha256 the certificate hash of the probed agent, which changes when that agent
+ *     restarts
  * @param address the port that is closed, or else the block port
  * @param problem absent if both ports answer; at most 200 characters
  * @param roundTripMicros the round-trip time; 0 if the probe failed

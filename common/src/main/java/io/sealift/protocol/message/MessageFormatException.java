@@ -6,8 +6,8 @@ import java.util.Optional;
 /** A message that is malformed, out of range, or of an unknown type or version. */
 public class MessageFormatException extends Exception {
   /**
- * Creates the exception with a one-line reason, which must not quote the whole invalid message.
- */
+   * Creates the exception with a one-line reason, which must not quote the whole invalid message.
+   */
   public MessageFormatException(String reason) {
     super(reason);
   }

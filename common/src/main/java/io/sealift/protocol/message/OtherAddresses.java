@@ -7,9 +7,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Alternative addresses of an agent's machine, for example in its LAN or a VPN. From another network, such an address may reach a different machine. So use an address only after its control port has presented the agent's certificate.
+ * Alternative addresses of an agent's machine, for example in its LAN or a VPN. From another
+ * network, such an address may reach a different machine. So use an address only after its control
+ * port has presented the agent's certificate.
+ *
  * @param hosts up to 6 IP addresses, those of IPv6 in brackets
- * @param controlPort the control port at these addresses, if port forwarding makes it differ from the advertised port
+ * @param controlPort the control port at these addresses, if port forwarding makes it differ from
+ *     the advertised port
  * @param blockPort the block port at these addresses, under the same condition
  */
 public record OtherAddresses(

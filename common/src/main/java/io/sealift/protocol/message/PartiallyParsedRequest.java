@@ -13,9 +13,7 @@ import java.util.Optional;
  * @param token present only if it is valid, because an event must not repeat arbitrary text
  */
 public record PartiallyParsedRequest(boolean cancels, Optional<RequestToken> token) {
-  /**
- * The maximum size of a request, both on Kafka and in the API.
- */
+  /** The maximum size of a request, both on Kafka and in the API. */
   public static final int MAX_BYTES = 64 << 10;
 
   private static final PartiallyParsedRequest NOTHING =

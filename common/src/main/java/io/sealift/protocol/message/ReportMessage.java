@@ -16,7 +16,7 @@ import java.util.Optional;
  * is a total, so repeated, late or reordered messages do no harm.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-public sealed interface ReportMessage extends RegionMessage {
+public sealed interface ReportMessage extends MessageFromRegion {
   AgentId agentId();
 
   /** A report about one attempt at a task. */
@@ -72,10 +72,12 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
- * Reports that a segment's file is durably stored.
- * @param transferredBytes how many bytes the region received for this segment; less than the segment's size if an older version of the disk contains some of its blocks
- * @param times how long the stages of the attempt took; only for copied segments
- */
+   * Reports that a segment's file is durably stored.
+   *
+   * @param transferredBytes how many bytes the region received for this segment; less than the
+   *     segment's size if an older version of the disk contains some of its blocks
+   * @param times how long the stages of the attempt took; only for copied segments
+   */
   record SegmentSealed(
       TaskHeader head,
       AttemptId attempt,
@@ -91,9 +93,7 @@ public sealed interface ReportMessage extends RegionMessage {
       }
     }
 
-    /**
- * Creates the report for an imported segment. All of its plain bytes count as transferred.
- */
+    /** Creates the report for an imported segment. All of its plain bytes count as transferred. */
     public SegmentSealed(
         TaskHeader head,
         AttemptId attempt,
@@ -132,7 +132,7 @@ public sealed interface ReportMessage extends RegionMessage {
       AgentId agentId,
       long blocks,
       long plainBytes,
-      List<SnapshotProblem> problems)
+      List<SnapshotVerificationProblem> problems)
       implements AttemptReport {
     public static final int MAX_PROBLEMS = 100;
 
@@ -196,15 +196,19 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
- * Tells a rebuild about a version number that is already taken although no manifest may mention it, for example because the version was deleted. The proof is an entry of the site's view that a coordinator has signed. Sent before {@link ManifestsRead}.
- * @param entry the text of a signed image
- */
+   * Tells a rebuild about a version number that is already taken although no manifest may mention
+   * it, for example because the version was deleted. The proof is an entry of the site's view that
+   * a coordinator has signed. Sent before {@link ManifestsRead}.
+   *
+   * @param entry the text of a signed image
+   */
   record NumberSeen(AgentId agentId, RegionId region, String entry, String signature)
       implements ReportMessage {}
 
   /**
- * Sends the site's signed list of revocations back to the head office, which may have lost them in a restore. Sent before {@link ManifestsRead}.
- */
+   * Sends the site's signed list of revocations back to the head office, which may have lost them
+   * in a restore. Sent before {@link ManifestsRead}.
+   */
   record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
       implements ReportMessage {}
 
@@ -213,14 +217,19 @@ public sealed interface ReportMessage extends RegionMessage {
       implements ReportMessage {}
 
   /**
- * Reports how an agent's key ring compares with the keys in the directives. The agent repeats the report as long as there are differences.
- * @param givenUpAt when keys of the region were last declared lost, as far as the agent knows. The report is ignored if that has happened again since
- * @param ring empty if the agent finds no ring, or cannot open it
- * @param problem one line: why the agent cannot use its ring at all
- * @param stopping whether the agent does not start because of the problem
- * @param backupSigner the public key of the ring's backups; empty if the agent cannot use its ring
- * @param hasSnapshots whether the store has snapshots. Every report states it, because a new journal must learn it from the first report that it gets
- */
+   * Reports how an agent's key ring compares with the keys in the directives. The agent repeats the
+   * report as long as there are differences.
+   *
+   * @param givenUpAt when keys of the region were last declared lost, as far as the agent knows.
+   *     The report is ignored if that has happened again since
+   * @param ring empty if the agent finds no ring, or cannot open it
+   * @param problem one line: why the agent cannot use its ring at all
+   * @param stopping whether the agent does not start because of the problem
+   * @param backupSigner the public key of the ring's backups; empty if the agent cannot use its
+   *     ring
+   * @param hasSnapshots whether the store has snapshots. Every report states it, because a new
+   *     journal must learn it from the first report that it gets
+   */
   @RecordBuilder
   record KeyRingChecked(
       AgentId agentId,

@@ -14,9 +14,12 @@ public final class SegmentTransferHandshake {
   private SegmentTransferHandshake() {}
 
   /**
- * The client's request to start a transfer. {@code key} is the transfer's encryption key: 32 fresh random bytes in base64.
- * @param transfer how the agent asks for blocks, and whether it may send them compressed. By default, {@code FULL}
- */
+   * The client's request to start a transfer. {@code key} is the transfer's encryption key: 32
+   * fresh random bytes in base64.
+   *
+   * @param transfer how the agent asks for blocks, and whether it may send them compressed. By
+   *     default, {@code FULL}
+   */
   public record Start(String key, Optional<TransferMode> transfer) {
     // Omits the key, which must not be logged.
     @Override

@@ -1,7 +1,9 @@
 package io.sealift.protocol.message;
 
 /**
- * A signed list of revoked access keys, shares and versions. A site stores it, so that the head office can recover the revocations after a restore. Only coordinators read its text.
+ * A signed list of revoked access keys, shares and versions. A site stores it, so that the head
+ * office can recover the revocations after a restore. Only coordinators read its text.
+ *
  * @param signature a coordinator's signature over {@link #PURPOSE} and the text
  */
 public record SignedRevocations(String text, String signature) {

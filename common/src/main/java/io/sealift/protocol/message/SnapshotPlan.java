@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * One snapshot that a target will hold.
+ *
  * @param digest the expected digest; the snapshot is committed only if its content matches
  * @param compressed whether the store may compress its blocks. Copies inherit it from the import
  * @param source where its blocks come from; empty for an import

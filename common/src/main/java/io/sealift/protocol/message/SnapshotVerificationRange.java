@@ -6,6 +6,7 @@ import io.sealift.model.digest.DiskDigest;
 
 /**
  * The manifest of a snapshot and a range of its segments, to be checked for damage.
+ *
  * @param manifestDigest SHA-256 of the manifest file, from the journal
  * @param digest the expected digest of the snapshot's content
  * @param endSegment the first segment after the range

@@ -173,8 +173,8 @@ public final class StrictJson {
    */
   private static final class Annotations extends JacksonAnnotationIntrospector {
     /**
- * Marks every constructor parameter as a required JSON field, unless it is an {@link Optional}.
- */
+     * Marks every constructor parameter as a required JSON field, unless it is an {@link Optional}.
+     */
     @Override
     public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
       return member instanceof AnnotatedParameter parameter

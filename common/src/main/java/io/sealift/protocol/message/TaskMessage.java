@@ -18,11 +18,15 @@ public sealed interface TaskMessage {
   TaskHeader head();
 
   /**
- * Preflight: check the key, the space and the source, and create the snapshots' directories and data keys.
- * @param account the account that requested the target; if {@code key} is a customer key, this account must own it
- * @param spaceBytes the most bytes that the target will store
- * @param grantTickets the ticket for each snapshot, in the order of {@code snapshots}; empty for an import
- */
+   * Preflight: check the key, the space and the source, and create the snapshots' directories and
+   * data keys.
+   *
+   * @param account the account that requested the target; if {@code key} is a customer key, this
+   *     account must own it
+   * @param spaceBytes the most bytes that the target will store
+   * @param grantTickets the ticket for each snapshot, in the order of {@code snapshots}; empty for
+   *     an import
+   */
   record PrepareTarget(
       TaskHeader head,
       AccountId account,
@@ -44,12 +48,14 @@ public sealed interface TaskMessage {
   }
 
   /**
- * Copy one segment into this region.
- * @param sourceDigest SHA-256 of the source's manifest, which names the segment's file
- * @param grantTicket the ticket for fetching the source's data key
- * @param base an older version of the disk in this region. Blocks that it already has are not transferred. If it cannot be used, the whole segment is transferred
- * @param patch present if the changed blocks may come as a patch against the base
- */
+   * Copy one segment into this region.
+   *
+   * @param sourceDigest SHA-256 of the source's manifest, which names the segment's file
+   * @param grantTicket the ticket for fetching the source's data key
+   * @param base an older version of the disk in this region. Blocks that it already has are not
+   *     transferred. If it cannot be used, the whole segment is transferred
+   * @param patch present if the changed blocks may come as a patch against the base
+   */
   @RecordBuilder
   record CopySegment(
       TaskHeader head,
@@ -78,14 +84,16 @@ public sealed interface TaskMessage {
   }
 
   /**
- * The options for a {@link CopySegment} task that may receive its blocks as a patch.
- * @param sourceHasBase whether the source region has a readable copy of the base version. If so, the patch may refer to any bytes of the base, not only to whole pages
- * @param isPassedOn whether the region is a hub, and keeps the patch for its sites
- */
+   * The options for a {@link CopySegment} task that may receive its blocks as a patch.
+   *
+   * @param sourceHasBase whether the source region has a readable copy of the base version. If so,
+   *     the patch may refer to any bytes of the base, not only to whole pages
+   * @param isPassedOn whether the region is a hub, and keeps the patch for its sites
+   */
   record Patch(boolean sourceHasBase, boolean isPassedOn) {}
 
   /** Write the manifests of all the target's snapshots. */
-  record CommitTarget(TaskHeader head, List<SnapshotCommit> snapshots) implements TaskMessage {
+  record CommitTarget(TaskHeader head, List<SnapshotToCommit> snapshots) implements TaskMessage {
     public CommitTarget {
       snapshots = List.copyOf(snapshots);
     }
@@ -164,9 +172,7 @@ public sealed interface TaskMessage {
     SET_ROTATION,
     DESCRIBE;
 
-    /**
- * Whether this change makes the key unusable.
- */
+    /** Whether this change makes the key unusable. */
     public boolean withdraws() {
       return this == DISABLE || this == SCHEDULE_DELETION;
     }

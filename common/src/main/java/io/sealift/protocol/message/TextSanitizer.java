@@ -3,15 +3,17 @@ package io.sealift.protocol.message;
 import java.util.regex.Pattern;
 
 /**
- * Makes untrusted text safe to display, for example an agent's error message, a tag or a description. Some characters control a terminal or change the order of a line, so that a reader sees something else. These are control characters (also those above ASCII, such as U+009B), line separators, bidirectional marks and invisible characters. The joiners of Persian words and of emojis are allowed.
+ * Makes untrusted text safe to display, for example an agent's error message, a tag or a
+ * description. Some characters control a terminal or change the order of a line, so that a reader
+ * sees something else. These are control characters (also those above ASCII, such as U+009B), line
+ * separators, bidirectional marks and invisible characters. The joiners of Persian words and of
+ * emojis are allowed.
  */
 public final class TextSanitizer {
   /** The most characters that {@link #of(String)} keeps. */
   public static final int MAX_CHARACTERS = 1_000;
 
-  /**
- * The error message for a field that contains control or bidirectional characters.
- */
+  /** The error message for a field that contains control or bidirectional characters. */
   public static final String REFUSAL = "must not have control or bidirectional characters";
 
   /**
@@ -27,15 +29,17 @@ public final class TextSanitizer {
   private TextSanitizer() {}
 
   /**
- * Whether the text is free of characters that could manipulate the display of a terminal or web page.
- */
+   * Whether the text is free of characters that could manipulate the display of a terminal or web
+   * page.
+   */
   public static boolean isPrintable(String text) {
     return !STEERING.matcher(text).find();
   }
 
   /**
- * Replaces each character that could manipulate the display of a terminal or web page with a question mark.
- */
+   * Replaces each character that could manipulate the display of a terminal or web page with a
+   * question mark.
+   */
   public static String printable(String text) {
     return STEERING.matcher(text).replaceAll("?");
   }
@@ -55,8 +59,8 @@ public final class TextSanitizer {
   }
 
   /**
- * Returns the text with unsafe characters replaced. Overlong text is truncated with an ellipsis.
- */
+   * Returns the text with unsafe characters replaced. Overlong text is truncated with an ellipsis.
+   */
   public static String of(String text) {
     return of(text, MAX_CHARACTERS);
   }

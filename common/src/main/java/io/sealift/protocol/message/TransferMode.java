@@ -6,8 +6,9 @@ import java.util.Optional;
 /** How the blocks of a copy reach the target region. All modes produce the same copy. */
 public enum TransferMode {
   /**
- * Sends a patch if the copy belongs to a replication rule, if it is rate-limited, or if the link is slow enough for a patch to save time.
- */
+   * Sends a patch if the copy belongs to a replication rule, if it is rate-limited, or if the link
+   * is slow enough for a patch to save time.
+   */
   AUTO,
   /** Sends the changed blocks whole, never as a patch. */
   PLAIN,

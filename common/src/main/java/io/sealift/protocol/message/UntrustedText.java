@@ -63,16 +63,19 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /**
- * Returns the text as an attributed quotation: {@code AUTHOR reports: "…"}.
- * @param author the author's kind and name, such as {@code host pve1}. Without the kind, a host named "Sealift" could impersonate the program
- */
+   * Returns the text as an attributed quotation: {@code AUTHOR reports: "…"}.
+   *
+   * @param author the author's kind and name, such as {@code host pve1}. Without the kind, a host
+   *     named "Sealift" could impersonate the program
+   */
   public String by(String author) {
     return author + " reports: " + quoted(text);
   }
 
   /**
- * Returns the text in quotation marks, without attribution. Use it only where a heading already names the author.
- */
+   * Returns the text in quotation marks, without attribution. Use it only where a heading already
+   * names the author.
+   */
   public String inQuotes() {
     return quoted(text);
   }
@@ -102,8 +105,9 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /**
- * Replaces the quoted, untrusted part of a line with an ellipsis. Use it for destinations such as chat services, which would render markup and links in that part.
- */
+   * Replaces the quoted, untrusted part of a line with an ellipsis. Use it for destinations such as
+   * chat services, which would render markup and links in that part.
+   */
   public static String withoutQuotedText(String line) {
     return QUOTED.matcher(line).replaceFirst("\"…\"");
   }

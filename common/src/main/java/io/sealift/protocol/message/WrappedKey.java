@@ -14,8 +14,9 @@ import java.util.Base64;
  */
 public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
   /**
- * The prefix of every ciphertext from Vault's transit engine. It is 6 bytes long, so its base64 form has no padding.
- */
+   * The prefix of every ciphertext from Vault's transit engine. It is 6 bytes long, so its base64
+   * form has no padding.
+   */
   public static final String VAULT_START = "vault:";
 
   private static final String VAULT_START_BASE64 =

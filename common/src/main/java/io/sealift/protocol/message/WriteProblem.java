@@ -18,9 +18,7 @@ public record WriteProblem(Target target, WriteFailureCause cause) {
     STORE,
     KEY_RING,
     AUDIT_LOG,
-    /**
- * A storage location that only a newer Sealift release knows.
- */
+    /** A storage location that only a newer Sealift release knows. */
     @JsonEnumDefaultValue
     OTHER
   }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region's record of an enabled access key that may read images there. It holds no secret, only a public key with which agents verify a {@link HostAccessKeyProof}.
+ * A region's record of an enabled access key that may read images there. It holds no secret, only a
+ * public key with which agents verify a {@link HostAccessKeyProof}.
+ *
  * @param images the names in its scope; empty for all names
  * @param transfer the transfer mode that the cluster's settings allow, such as {@code auto}
  */

@@ -11,7 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Proves to an agent that a host has an access key's secret. The host signs the region and a challenge of the agent, with a key that is derived from the secret. The challenge prevents replay without relying on clocks, and the agent cannot reuse the proof elsewhere. The proof takes the place of a ticket, and must not be logged.
+ * Proves to an agent that a host has an access key's secret. The host signs the region and a
+ * challenge of the agent, with a key that is derived from the secret. The challenge prevents replay
+ * without relying on clocks, and the agent cannot reuse the proof elsewhere. The proof takes the
+ * place of a ticket, and must not be logged.
  */
 public record HostAccessKeyProof(String accessKeyId, String challenge, String signature) {
   private static final String PURPOSE = "sealift/1/host-proof";

@@ -31,10 +31,15 @@ public final class HostApi {
       ApiRoute.post("/v1/site/disk-keys/unwrap", DiskPassphrase.class);
 
   /**
- * The response by which a host authenticates an agent. The agent's certificate is new at each start, and its dates mean nothing at a site with a wrong clock. So the agent signs the certificate's hash with its long-term key, which hosts have saved.
- * @param challenge the text that the host signs to authenticate itself; valid for 30 minutes. A host signs it only if it begins with {@code certificateSha256}, so that no agent can relay another agent's challenge
- * @param alone present while the site has no contact with any coordinator
- */
+   * The response by which a host authenticates an agent. The agent's certificate is new at each
+   * start, and its dates mean nothing at a site with a wrong clock. So the agent signs the
+   * certificate's hash with its long-term key, which hosts have saved.
+   *
+   * @param challenge the text that the host signs to authenticate itself; valid for 30 minutes. A
+   *     host signs it only if it begins with {@code certificateSha256}, so that no agent can relay
+   *     another agent's challenge
+   * @param alone present while the site has no contact with any coordinator
+   */
   public record Greeting(
       String certificateSha256,
       String signature,
@@ -77,16 +82,18 @@ public final class HostApi {
   public record OfflineStatus(Instant since) {}
 
   /**
- * Selects images by name or id. With neither, it selects all images that the access key may see.
- * @param name an image name; selects its versions, whichever account owns them
- */
+   * Selects images by name or id. With neither, it selects all images that the access key may see.
+   *
+   * @param name an image name; selects its versions, whichever account owns them
+   */
   public record ImageSelector(Optional<String> name, Optional<ImageId> imageId) {}
 
   /**
- * The site's images that match a host's {@link ImageSelector}.
- * @param transfer the transfer mode that the cluster's settings allow, such as {@code auto}
- * @param alone present while the site has no contact with any coordinator
- */
+   * The site's images that match a host's {@link ImageSelector}.
+   *
+   * @param transfer the transfer mode that the cluster's settings allow, such as {@code auto}
+   * @param alone present while the site has no contact with any coordinator
+   */
   public record SiteImages(
       List<SignedImage> images, String transfer, Optional<OfflineStatus> alone) {}
 
@@ -102,14 +109,17 @@ public final class HostApi {
   public record NewDiskKey(UUID diskId, AccountId owner, String name, String key) {}
 
   /**
- * A VM disk's LUKS passphrase, encrypted with a region's key and stored only on the host. Decryption succeeds only in that region, for the same account, and with all fields of this record unchanged.
- */
+   * A VM disk's LUKS passphrase, encrypted with a region's key and stored only on the host.
+   * Decryption succeeds only in that region, for the same account, and with all fields of this
+   * record unchanged.
+   */
   public record DiskKey(UUID diskId, AccountId owner, String name, WrappedKey wrappedKey) {}
 
   /**
- * A passphrase, plain and wrapped.
- * @param passphrase 44 characters, to be passed to LUKS without decoding
- */
+   * A passphrase, plain and wrapped.
+   *
+   * @param passphrase 44 characters, to be passed to LUKS without decoding
+   */
   public record DiskPassphrase(String passphrase, String keyName, DiskKey wrapped) {
     public DiskPassphrase {
       keyName = UntrustedText.value(keyName);

@@ -5,7 +5,9 @@ import io.sealift.security.ticket.TextSigner;
 import io.sealift.security.ticket.TextVerifier;
 
 /**
- * A {@link SiteImage} with a coordinator's signature. Agents forward these records to hosts. A malicious agent can withhold a record or serve an outdated one, but cannot alter it.
+ * A {@link SiteImage} with a coordinator's signature. Agents forward these records to hosts. A
+ * malicious agent can withhold a record or serve an outdated one, but cannot alter it.
+ *
  * @param text JSON, kept as it was signed
  */
 public record SignedImage(String text, String signature) {

@@ -13,11 +13,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A finished image of a site, as an account sees it. There is one such entry for each version at the site.
+ * A finished image of a site, as an account sees it. There is one such entry for each version at
+ * the site.
+ *
  * @param image the image's description, without its holds
  * @param geometries one for each disk
  * @param latest whether the bare name means this image in its region
- * @param notice a message for users who request the latest version, saying that the region is behind or that a newer version is on its way
+ * @param notice a message for users who request the latest version, saying that the region is
+ *     behind or that a newer version is on its way
  * @param releasedLater for the latest image: the released versions that the region still lacks
  * @param history only for the latest image
  * @param replaces the failed or lost copies that linked disks may still name

@@ -3,11 +3,16 @@ package io.sealift.protocol.view;
 import java.util.List;
 
 /**
- * The withdrawals and rollbacks of an image name, for hosts that follow it. In a site's view, only the signed entry of the latest version carries this history, so that a hostile agent cannot combine entries from different times.
+ * The withdrawals and rollbacks of an image name, for hosts that follow it. In a site's view, only
+ * the signed entry of the latest version carries this history, so that a hostile agent cannot
+ * combine entries from different times.
+ *
  * @param stamp the sequence number of the last decision
  * @param withdrawn the numbers of the withdrawn versions, also of deleted ones
- * @param takenBackUpTo the highest version that was rolled back or deleted while no newer one was released; 0 if there is none
- * @param standing the still valid versions that are newer than the region's latest, up to {@code takenBackUpTo}
+ * @param takenBackUpTo the highest version that was rolled back or deleted while no newer one was
+ *     released; 0 if there is none
+ * @param standing the still valid versions that are newer than the region's latest, up to {@code
+ *     takenBackUpTo}
  */
 public record VersionWithdrawalHistory(
     DecisionSequenceNumber stamp,

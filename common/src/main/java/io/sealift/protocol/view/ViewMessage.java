@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A part of a region's view, on the compacted topic {@code sealift.views.<region>}. The view is split into pages, so that a change sends little over a slow link. After the pages comes a {@link ViewHead}, which lists the pages that form the view. No record is ever removed, so a site that was away for months misses no deletion.
+ * A part of a region's view, on the compacted topic {@code sealift.views.<region>}. The view is
+ * split into pages, so that a change sends little over a slow link. After the pages comes a {@link
+ * ViewHead}, which lists the pages that form the view. No record is ever removed, so a site that
+ * was away for months misses no deletion.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface ViewMessage {
@@ -97,8 +100,10 @@ public sealed interface ViewMessage {
   }
 
   /**
- * Asks the region's agents for their doctor results and logs. The only parameter is a request number, which the responses echo, so the head office cannot make a site read an arbitrary file or contact an arbitrary address.
- */
+   * Asks the region's agents for their doctor results and logs. The only parameter is a request
+   * number, which the responses echo, so the head office cannot make a site read an arbitrary file
+   * or contact an arbitrary address.
+   */
   record DiagnosisWanted(long request) implements ViewMessage {
     @Override
     public String key() {
@@ -126,9 +131,7 @@ public sealed interface ViewMessage {
    * @param data in base64
    */
   record BackupPiece(String backupId, int size, int offset, String data) implements ViewMessage {
-    /**
- * The maximum size in bytes of a backup that a site accepts.
- */
+    /** The maximum size in bytes of a backup that a site accepts. */
     public static final int MAX_SIZE = 4 << 20;
 
     public BackupPiece {

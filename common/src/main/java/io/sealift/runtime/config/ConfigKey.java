@@ -26,7 +26,8 @@ public record ConfigKey<T>(
   private static final String FILE_SUFFIX = ".file";
 
   public ConfigKey {
-    // Only path settings may end in ".file". Other settings get that variant implicitly, so declare it only for a secret that must be reread at runtime.
+    // Only path settings may end in ".file". Other settings get that variant implicitly, so declare
+    // it only for a secret that must be reread at runtime.
     if (!FORM.matcher(name).matches()
         || (name.endsWith(FILE_SUFFIX) && !type.equals(ConfigType.PATH))) {
       throw new IllegalArgumentException("not a name for a setting: " + name);
@@ -47,17 +48,18 @@ public record ConfigKey<T>(
   }
 
   /**
- * Declares a setting with a default value.
- * @param text the default, in the syntax of the configuration file
- */
+   * Declares a setting with a default value.
+   *
+   * @param text the default, in the syntax of the configuration file
+   */
   public static <T> ConfigKey<T> withDefault(
       String name, ConfigType<T> type, String text, String meaning) {
     return new ConfigKey<>(name, type, false, Optional.of(text), meaning);
   }
 
   /**
- * Returns the name of this setting's {@code .file} variant, which reads the value from a file.
- */
+   * Returns the name of this setting's {@code .file} variant, which reads the value from a file.
+   */
   public String fileName() {
     return name + FILE_SUFFIX;
   }

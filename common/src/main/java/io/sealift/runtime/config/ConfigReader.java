@@ -78,7 +78,7 @@ public final class ConfigReader {
       List<ConfigCheck> checks, Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
     Map<String, String> entries =
-        file.map(path -> ConfigFile.entries(path, problems)).orElse(Map.of());
+        file.map(path -> ConfigFileReader.entries(path, problems)).orElse(Map.of());
     refuseUnknown(entries, environment);
     Map<ConfigKey<?>, Object> values = new HashMap<>();
     for (ConfigKey<?> key : declared) {
@@ -141,9 +141,9 @@ public final class ConfigReader {
 
   private Optional<String> content(String name, String file) {
     try {
-      return Optional.of(ConfigFile.secret(ConfigType.PATH.parser().apply(file)));
+      return Optional.of(ConfigFileReader.secret(ConfigType.PATH.parser().apply(file)));
     } catch (IOException e) {
-      problems.add("%s: %s".formatted(name, ConfigFile.reason(e)));
+      problems.add("%s: %s".formatted(name, ConfigFileReader.reason(e)));
     } catch (IllegalArgumentException e) {
       problems.add("%s: %s".formatted(name, e.getMessage()));
     }

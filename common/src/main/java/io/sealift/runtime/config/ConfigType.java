@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Parses the text of a setting, and describes the valid texts to users. A parser refuses a text with an {@link IllegalArgumentException}. Its message, such as {@code must be 1 to 64}, is printed after the setting's key, and must never quote the text, which may be a misplaced secret.
+ * Parses the text of a setting, and describes the valid texts to users. A parser refuses a text
+ * with an {@link IllegalArgumentException}. Its message, such as {@code must be 1 to 64}, is
+ * printed after the setting's key, and must never quote the text, which may be a misplaced secret.
+ *
  * @param form the valid texts in words, for the reference page
  * @param parser reads the text
  */

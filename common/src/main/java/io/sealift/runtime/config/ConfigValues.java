@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The values of all declared settings. They are already parsed and validated, so reading one never causes a parse error.
+ * The values of all declared settings. They are already parsed and validated, so reading one never
+ * causes a parse error.
  */
 public final class ConfigValues {
   private final Map<ConfigKey<?>, Object> values;

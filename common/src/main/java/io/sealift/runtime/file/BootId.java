@@ -15,8 +15,9 @@ import java.util.UUID;
  */
 public final class BootId {
   /**
- * This machine's boot id, as 32 hexadecimal digits. Without Linux's {@code /proc}, the id is unique to this process instead.
- */
+   * This machine's boot id, as 32 hexadecimal digits. Without Linux's {@code /proc}, the id is
+   * unique to this process instead.
+   */
   public static final String OWN = compute();
 
   private BootId() {}

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The version number of the data format, which stores, the journal, the embedded broker and backups all record. Sealift reads every format from that of 0.1.0 up to its own, and rejects any other format before writing anything.
+ * The version number of the data format, which stores, the journal, the embedded broker and backups
+ * all record. Sealift reads every format from that of 0.1.0 up to its own, and rejects any other
+ * format before writing anything.
  */
 public final class DataFormat {
   public static final int CURRENT = 2;
@@ -58,10 +60,11 @@ public final class DataFormat {
   }
 
   /**
- * Checks that the data format {@code found} is supported.
- * @param subject describes the data and its location, for the error message
- * @throws OtherFormatException if this release does not read that format
- */
+   * Checks that the data format {@code found} is supported.
+   *
+   * @param subject describes the data and its location, for the error message
+   * @throws OtherFormatException if this release does not read that format
+   */
   public static void require(String subject, int found) throws OtherFormatException {
     if (!isKnown(found)) {
       throw new OtherFormatException(subject, found);
@@ -69,9 +72,10 @@ public final class DataFormat {
   }
 
   /**
- * Rethrows an {@link OtherFormatException} from the failure's chain of causes, if there is one.
- * @throws OtherFormatException if it is among the failure's causes
- */
+   * Rethrows an {@link OtherFormatException} from the failure's chain of causes, if there is one.
+   *
+   * @throws OtherFormatException if it is among the failure's causes
+   */
   public static void rethrowRefusal(Throwable failure) throws OtherFormatException {
     Optional<OtherFormatException> refusal = refusalIn(failure);
     if (refusal.isPresent()) {

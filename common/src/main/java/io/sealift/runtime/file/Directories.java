@@ -61,8 +61,9 @@ public final class Directories {
   }
 
   /**
- * Flushes a directory's entries to disk (fsync), and fails if the file system cannot sync directories. Use it for data that may exist nowhere else, such as images or keys.
- */
+   * Flushes a directory's entries to disk (fsync), and fails if the file system cannot sync
+   * directories. Use it for data that may exist nowhere else, such as images or keys.
+   */
   public static void syncStrictly(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
@@ -88,8 +89,9 @@ public final class Directories {
   }
 
   /**
- * Adds the path and the operation to a plain {@link IOException}, whose message is only the operating system's error text.
- */
+   * Adds the path and the operation to a plain {@link IOException}, whose message is only the
+   * operating system's error text.
+   */
   static IOException named(Path path, String operation, IOException failure) {
     if (failure.getClass() != IOException.class) {
       return failure;
@@ -205,8 +207,9 @@ public final class Directories {
   }
 
   /**
- * Creates a directory and its parents if they are missing. All users can traverse the new directories, regardless of the umask.
- */
+   * Creates a directory and its parents if they are missing. All users can traverse the new
+   * directories, regardless of the umask.
+   */
   public static void createMissingPublic(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       createMissingPublic(of(directory));
@@ -260,8 +263,9 @@ public final class Directories {
   }
 
   /**
- * Returns a readable description of an I/O failure. Java's own message for a missing or inaccessible file contains only the path.
- */
+   * Returns a readable description of an I/O failure. Java's own message for a missing or
+   * inaccessible file contains only the path.
+   */
   public static String reason(IOException failure) {
     if (failure instanceof AccessDeniedException denied) {
       return denied.getFile() + ": permission denied";

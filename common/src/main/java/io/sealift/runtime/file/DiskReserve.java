@@ -15,10 +15,11 @@ public final class DiskReserve {
   private final long bytes;
 
   /**
- * Creates a reserve on the disk of this directory.
- * @param bytes how much must stay free
- * @throws IOException if the disk's free space cannot be determined
- */
+   * Creates a reserve on the disk of this directory.
+   *
+   * @param bytes how much must stay free
+   * @throws IOException if the disk's free space cannot be determined
+   */
   public DiskReserve(Path directory, long bytes) throws IOException {
     this.directory = directory;
     this.bytes = bytes;
@@ -26,8 +27,9 @@ public final class DiskReserve {
   }
 
   /**
- * Returns the disk's free space. Uses {@code java.io.File}, because {@code FileStore} reads the mount table, which may be missing in a chroot.
- */
+   * Returns the disk's free space. Uses {@code java.io.File}, because {@code FileStore} reads the
+   * mount table, which may be missing in a chroot.
+   */
   private long usableBytes() throws IOException {
     long free = directory.toFile().getUsableSpace();
     if (free == 0 && totalBytes() == 0) {
@@ -49,9 +51,7 @@ public final class DiskReserve {
     return directory.toFile().getTotalSpace();
   }
 
-  /**
- * Returns the number of free bytes, including the reserved space.
- */
+  /** Returns the number of free bytes, including the reserved space. */
   public long allFreeBytes() throws IOException {
     return usableBytes();
   }

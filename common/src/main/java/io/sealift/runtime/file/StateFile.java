@@ -3,7 +3,7 @@ package io.sealift.runtime.file;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.UnknownFields;
+import io.sealift.protocol.message.UnknownFieldPreserver;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +47,9 @@ public final class StateFile<T> {
     byte[] merge(byte[] older, T value) throws IOException;
 
     /**
- * Creates the exception for a file that only a newer Sealift release can read. The exception must have {@code cause} as its cause.
- */
+     * Creates the exception for a file that only a newer Sealift release can read. The exception
+     * must have {@code cause} as its cause.
+     */
     IOException needsNewerRelease(Path file, NewerReleaseException cause);
   }
 
@@ -126,9 +127,7 @@ public final class StateFile<T> {
     }
   }
 
-  /**
- * Returns the value, or empty after any failure. Use it only if losing the value is harmless.
- */
+  /** Returns the value, or empty after any failure. Use it only if losing the value is harmless. */
   public Optional<T> readOrEmpty() {
     try {
       return read();
@@ -193,7 +192,9 @@ public final class StateFile<T> {
 
     @Override
     public byte[] merge(byte[] older, T value) throws IOException {
-      return value instanceof Record fields ? UnknownFields.keep(older, fields) : encode(value);
+      return value instanceof Record fields
+          ? UnknownFieldPreserver.keep(older, fields)
+          : encode(value);
     }
 
     @Override

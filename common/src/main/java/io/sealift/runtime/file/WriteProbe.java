@@ -13,9 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
 
-/**
- * Tests whether a directory is writable.
- */
+/** Tests whether a directory is writable. */
 public final class WriteProbe {
   /**
    * The size of the test write. Some file systems keep a smaller file in its inode, even if they

@@ -27,16 +27,15 @@ public final class RootPathChecks {
   private static final int MAX_LINKS = 40;
 
   /**
- * The system property that turns off the {@code LOCATION} and {@code CONTENT} path checks. It is meant for containers, where root has no more rights than the owners of the files.
- */
+   * The system property that turns off the {@code LOCATION} and {@code CONTENT} path checks. It is
+   * meant for containers, where root has no more rights than the owners of the files.
+   */
   private static final String TRUST_ALL = "sealift.trust-all-directories";
 
   /** The environment variables that name the directories with the logins and the cache. */
   private static final List<String> HOMES = List.of("HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME");
 
-  /**
- * How strictly a path must be protected against changes by other users.
- */
+  /** How strictly a path must be protected against changes by other users. */
   private enum Strictness {
     /**
      * Other users must not be able to change the path's directories and symbolic links. As in Git,
@@ -66,9 +65,11 @@ public final class RootPathChecks {
   private RootPathChecks() {}
 
   /**
- * When running as root, checks that {@code HOME} and the XDG variables do not point to another user's directories, as they may after {@code su}.
- * @throws UntrustedPathException if another user can change one of these directories
- */
+   * When running as root, checks that {@code HOME} and the XDG variables do not point to another
+   * user's directories, as they may after {@code su}.
+   *
+   * @throws UntrustedPathException if another user can change one of these directories
+   */
   public static void requireHomes(Map<String, String> environment) throws IOException {
     for (String name : HOMES) {
       String value = environment.getOrDefault(name, "");
@@ -80,10 +81,11 @@ public final class RootPathChecks {
   }
 
   /**
- * Checks that only root can modify a path. Not even the user who called sudo is trusted.
- * @param what a label for the path in the error message, such as {@code --run}
- * @throws UntrustedPathException unless only root can change the path and its content
- */
+   * Checks that only root can modify a path. Not even the user who called sudo is trusted.
+   *
+   * @param what a label for the path in the error message, such as {@code --run}
+   * @throws UntrustedPathException unless only root can change the path and its content
+   */
   public static void requireOnlyRoot(Path path, String what, String advice) throws IOException {
     Optional<String> flaw = whyUntrusted(path);
     if (flaw.isPresent()) {
@@ -143,9 +145,11 @@ public final class RootPathChecks {
   }
 
   /**
- * Finds the first part of the path that another user can change.
- * @throws NoSuchFileException if a path component is missing, because it could be created as a link right after this check
- */
+   * Finds the first part of the path that another user can change.
+   *
+   * @throws NoSuchFileException if a path component is missing, because it could be created as a
+   *     link right after this check
+   */
   static Optional<Exposure> exposure(Path path) throws IOException {
     try {
       return walk(path.toAbsolutePath(), Strictness.LOCATION, 0);
@@ -157,7 +161,7 @@ public final class RootPathChecks {
   /** Follows the path as the kernel does, and looks at each directory and link on the way. */
   private static Optional<Exposure> walk(Path path, Strictness demand, int links)
       throws IOException {
-    if (!ActingUser.isRoot()
+    if (!EffectiveUser.isRoot()
         || (demand != Strictness.ONLY_ROOT && Boolean.getBoolean(TRUST_ALL))
         || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();

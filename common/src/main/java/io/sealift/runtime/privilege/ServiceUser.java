@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The Unix user that runs the Debian package's services. Only this class makes that user the owner
  * of root's files.
  */
-public record ServiceUser(ActingUser user) {
+public record ServiceUser(EffectiveUser user) {
   public static final String NAME = "sealift";
 
   /**
@@ -30,7 +30,7 @@ public record ServiceUser(ActingUser user) {
    * created the user.
    */
   public static Optional<ServiceUser> find() throws IOException {
-    if (!ActingUser.startedAsRoot()) {
+    if (!EffectiveUser.startedAsRoot()) {
       return Optional.empty();
     }
     try {
@@ -39,7 +39,7 @@ public record ServiceUser(ActingUser user) {
     } catch (UserPrincipalNotFoundException e) {
       return Optional.empty();
     }
-    return Optional.of(new ServiceUser(new ActingUser(ids("-u").get(0), ids("-G"))));
+    return Optional.of(new ServiceUser(new EffectiveUser(ids("-u").get(0), ids("-G"))));
   }
 
   private static List<Integer> ids(String option) throws IOException {
@@ -76,8 +76,10 @@ public record ServiceUser(ActingUser user) {
   }
 
   /**
- * Recursively transfers root's files under a path to the service user, for example a password file that an operator has copied there. Silently skips links and files that cannot be changed, because a later access reports such a file by name.
- */
+   * Recursively transfers root's files under a path to the service user, for example a password
+   * file that an operator has copied there. Silently skips links and files that cannot be changed,
+   * because a later access reports such a file by name.
+   */
   public void chownAll(Path path) {
     chownAll(path, 0);
   }

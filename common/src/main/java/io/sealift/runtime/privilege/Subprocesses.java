@@ -11,7 +11,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Creates the process builders for all external programs. A subprocess gets only the environment variables that the caller selects. As root, it refuses programs that another user could replace. Thread-safe.
+ * Creates the process builders for all external programs. A subprocess gets only the environment
+ * variables that the caller selects. As root, it refuses programs that another user could replace.
+ * Thread-safe.
  */
 public final class Subprocesses {
   private static final String USUAL_PATH = "/usr/bin:/bin";
@@ -29,18 +31,21 @@ public final class Subprocesses {
   }
 
   /**
- * Whether an environment variable's name suggests that it holds a secret. Proxy variables count too, because a proxy URL may contain a password.
- */
+   * Whether an environment variable's name suggests that it holds a secret. Proxy variables count
+   * too, because a proxy URL may contain a password.
+   */
   public static boolean isSecret(String variable) {
     return variable.matches(
         "(?i).*(SECRET|PASSW|PASSPHRASE|TOKEN|CREDENTIAL|JAAS).*|.*_(KEY|LOGIN|PASS|PROXY)");
   }
 
   /**
- * Creates a process builder that passes on only the environment variables that {@code isNeeded} accepts.
- * @param command its first word is a path, or a name in this process's {@code PATH}
- * @throws IOException as {@link #find}
- */
+   * Creates a process builder that passes on only the environment variables that {@code isNeeded}
+   * accepts.
+   *
+   * @param command its first word is a path, or a name in this process's {@code PATH}
+   * @throws IOException as {@link #find}
+   */
   public static ProcessBuilder builder(
       List<String> command, Map<String, String> environment, Predicate<String> isNeeded)
       throws IOException {
@@ -86,9 +91,7 @@ public final class Subprocesses {
     throw failure;
   }
 
-  /**
- * Filters a {@code PATH} down to the directories that {@link #find} trusts.
- */
+  /** Filters a {@code PATH} down to the directories that {@link #find} trusts. */
   public static String trusted(String searchPath) throws IOException {
     List<String> trusted = new ArrayList<>();
     for (String folder : folders(searchPath)) {
@@ -105,7 +108,7 @@ public final class Subprocesses {
    * another user, because root may start the program.
    */
   private static Optional<String> flaw(Path path) throws IOException {
-    return ActingUser.asRoot(() -> RootPathChecks.whyUntrusted(path));
+    return EffectiveUser.asRoot(() -> RootPathChecks.whyUntrusted(path));
   }
 
   private static List<String> folders(String searchPath) {

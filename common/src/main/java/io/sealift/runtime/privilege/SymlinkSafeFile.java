@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A file that root can safely read although another user controls a directory on its path. Symbolic links below that directory are not followed, so the user cannot redirect root to another file. Paths without such a directory are opened normally.
+ * A file that root can safely read although another user controls a directory on its path. Symbolic
+ * links below that directory are not followed, so the user cannot redirect root to another file.
+ * Paths without such a directory are opened normally.
+ *
  * <p>All methods that open a file throw {@link UntrustedPathException} if they meet such a link.
  */
 public final class SymlinkSafeFile implements Closeable {
@@ -138,8 +141,10 @@ public final class SymlinkSafeFile implements Closeable {
   }
 
   /**
- * Whether the opened file has exactly one hard link, and has not been unlinked. Without {@code fs.protected_hardlinks}, an attacker could hard-link one of root's files into the directory, and remove the link once it is opened.
- */
+   * Whether the opened file has exactly one hard link, and has not been unlinked. Without {@code
+   * fs.protected_hardlinks}, an attacker could hard-link one of root's files into the directory,
+   * and remove the link once it is opened.
+   */
   boolean hasOneName() throws IOException {
     return Files.isDirectory(path)
         || (Files.getAttribute(path, "unix:nlink").equals(1)
@@ -160,8 +165,9 @@ public final class SymlinkSafeFile implements Closeable {
    */
   private static final class Descriptors {
     /**
- * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Opening a file with O_PATH has no side effects.
- */
+     * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Opening a file with O_PATH has no
+     * side effects.
+     */
     static final int ONLY_PATH = 010000000 | 02000000;
 
     static {

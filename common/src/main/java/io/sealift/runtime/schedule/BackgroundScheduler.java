@@ -9,15 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs work periodically on a dedicated thread. An unexpected exception is logged, and does not stop later runs.
+ * Runs work periodically on a dedicated thread. An unexpected exception is logged, and does not
+ * stop later runs.
  */
 public final class BackgroundScheduler implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BackgroundScheduler.class);
   private final ScheduledExecutorService executor;
 
-  /**
- * A task that may block. It is interrupted when the scheduler is closed.
- */
+  /** A task that may block. It is interrupted when the scheduler is closed. */
   @FunctionalInterface
   public interface Work {
     void run() throws InterruptedException;

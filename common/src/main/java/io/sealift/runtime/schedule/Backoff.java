@@ -3,7 +3,8 @@ package io.sealift.runtime.schedule;
 import java.time.Duration;
 
 /**
- * The exponential backoff policy for each kind of retry. The pause doubles after each try, up to a limit. {@link RetryLoop} does the waiting.
+ * The exponential backoff policy for each kind of retry. The pause doubles after each try, up to a
+ * limit. {@link RetryLoop} does the waiting.
  */
 public enum Backoff {
   /**

@@ -1,27 +1,27 @@
 package io.sealift.runtime.telemetry;
 
-import static io.sealift.runtime.telemetry.Metric.Kind.GAUGE;
+import static io.sealift.runtime.telemetry.MetricDescription.Kind.GAUGE;
 
 /**
  * The names of the metrics that compare the sites. Coordinators report them, also for sites behind
  * NAT.
  */
 public final class SiteMetricNames {
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       tags = "region",
       meaning =
           "Names of which the region lacks a version that their replication rule wants there.")
   public static final String REPLICATION_BEHIND = "sealift.replication.behind";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
       tags = "region",
       meaning = "Age of the oldest version that a rule wants in the region, and that it lacks.")
   public static final String REPLICATION_LAG = "sealift.replication.lag";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
       tags = "region; host: empty for the region itself; account; image; version: the one to get",
@@ -31,13 +31,13 @@ public final class SiteMetricNames {
               + " of regions, and 200 of hosts.")
   public static final String VERSION_MISSING = "sealift.version.missing";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       tags = "region",
       meaning = "Hosts that lack the latest version of an image, by their last reports.")
   public static final String HOSTS_BEHIND = "sealift.hosts.behind";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
       tags = "region; month: current, previous",
@@ -47,7 +47,7 @@ public final class SiteMetricNames {
               + " imports, unfinished segments, Kafka and the headers of packets.")
   public static final String RECEIVED = "sealift.region.received";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
       tags = "code; severity; subject; region; message",

@@ -1,11 +1,11 @@
 package io.sealift.runtime.telemetry;
 
-import static io.sealift.runtime.telemetry.Metric.Kind.GAUGE;
-import static io.sealift.runtime.telemetry.Metric.Kind.TIMER;
+import static io.sealift.runtime.telemetry.MetricDescription.Kind.GAUGE;
+import static io.sealift.runtime.telemetry.MetricDescription.Kind.TIMER;
 
 /** The names of the metrics about the targets of copies. */
 public final class TargetMetricNames {
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
       tags = "job_id; region",
@@ -14,21 +14,21 @@ public final class TargetMetricNames {
               + " those that have run the longest.")
   public static final String SIZE = "sealift.target.size";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
       tags = "job_id; region",
       meaning = "Copied bytes of a running target.")
   public static final String DONE = "sealift.target.done";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
       tags = "job_id; region",
       meaning = "Bytes of a running target that are encrypted and durable in its region.")
   public static final String SEALED = "sealift.target.sealed";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
       tags = "job_id; region",
@@ -38,7 +38,7 @@ public final class TargetMetricNames {
               + " compressed.")
   public static final String TRANSFERRED = "sealift.target.transferred";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
       tags =
@@ -50,28 +50,28 @@ public final class TargetMetricNames {
               + " stages.")
   public static final String STAGE = "sealift.target.stage";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "bytes per second",
       tags = "job_id; region",
       meaning = "Speed of a running target. Absent while it is unknown.")
   public static final String SPEED = "sealift.target.speed";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "bytes per second",
       tags = "job_id; region",
       meaning = "Rate limit of a running target. Absent without a limit.")
   public static final String LIMIT = "sealift.target.limit";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
       tags = "job_id; region",
       meaning = "Estimated remaining time of a running target. Absent while it is unknown.")
   public static final String REMAINING = "sealift.target.remaining";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
       tags = "job_id; region",
@@ -80,14 +80,14 @@ public final class TargetMetricNames {
               + " committing.")
   public static final String RUNNING = "sealift.target.running";
 
-  @Metric(
+  @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
       tags = "job_id; region",
       meaning = "Time without a change in the bytes or the state of a running copy.")
   public static final String STALLED = "sealift.target.stalled";
 
-  @Metric(
+  @MetricDescription(
       kind = TIMER,
       tags = "region; outcome: available, create-failed, cancelled",
       meaning = "Time from the request for a target to its end.")

@@ -27,7 +27,8 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
- * A cluster's own certificate authority. It issues Kafka client certificates for coordinators and agents, and server certificates for Kafka and the API.
+ * A cluster's own certificate authority. It issues Kafka client certificates for coordinators and
+ * agents, and server certificates for Kafka and the API.
  */
 public record CertificateAuthority(TlsCertificate self) {
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
@@ -37,7 +38,7 @@ public record CertificateAuthority(TlsCertificate self) {
    * itself.
    */
   public static TlsCertificate create(String commonName, Instant now, Duration valid) {
-    return new CertificateTemplate(commonName)
+    return new CertificateBuilder(commonName)
         .critical(Extension.basicConstraints, new BasicConstraints(0))
         .critical(Extension.keyUsage, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
         .selfSigned(now, valid);
@@ -51,20 +52,23 @@ public record CertificateAuthority(TlsCertificate self) {
    */
   public TlsCertificate issue(
       String commonName, Collection<String> hosts, Instant now, Duration valid) {
-    KeyPair keys = CertificateTemplate.newKeyPair();
+    KeyPair keys = CertificateBuilder.newKeyPair();
     return new TlsCertificate(
         List.of(sign(commonName, hosts, keys.getPublic(), now, valid)), keys.getPrivate());
   }
 
   /** Creates a key, and a certificate that no authority has signed. */
   public static TlsCertificate selfSigned(String commonName, Instant now, Duration valid) {
-    return new CertificateTemplate(commonName).selfSigned(now, valid);
+    return new CertificateBuilder(commonName).selfSigned(now, valid);
   }
 
   /**
- * Renews a certificate, keeping its names and key, once less than two thirds of {@code lifetime} remain. The new certificate never expires before the old one, even if the clock is behind.
- * @return empty if renewal is not due, or if the authority expires no later than the old certificate
- */
+   * Renews a certificate, keeping its names and key, once less than two thirds of {@code lifetime}
+   * remain. The new certificate never expires before the old one, even if the clock is behind.
+   *
+   * @return empty if renewal is not due, or if the authority expires no later than the old
+   *     certificate
+   */
   Optional<X509Certificate> renewed(X509Certificate old, Instant now, Duration lifetime)
       throws IOException {
     Instant end = CertificateExpiry.of(old);
@@ -86,8 +90,8 @@ public record CertificateAuthority(TlsCertificate self) {
    */
   public X509Certificate sign(
       String commonName, Collection<String> hosts, PublicKey holder, Instant now, Duration valid) {
-    CertificateTemplate template =
-        new CertificateTemplate(commonName)
+    CertificateBuilder template =
+        new CertificateBuilder(commonName)
             .critical(Extension.basicConstraints, new BasicConstraints(false))
             .critical(Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature))
             .with(

@@ -27,13 +27,15 @@ import java.util.stream.Stream;
  */
 public final class CertificateDirectory {
   /**
- * The name of the certificate authority, as used in command-line options and as its directory name.
- */
+   * The name of the certificate authority, as used in command-line options and as its directory
+   * name.
+   */
   public static final String AUTHORITY = "ca";
 
   /**
- * The expiry date of a CA certificate: RFC 5280's value for "never". A date computed from a wrong clock could be in the past once the clock is corrected.
- */
+   * The expiry date of a CA certificate: RFC 5280's value for "never". A date computed from a wrong
+   * clock could be in the past once the clock is corrected.
+   */
   private static final Instant AUTHORITY_END = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Path root;
@@ -47,24 +49,20 @@ public final class CertificateDirectory {
     this.valid = valid;
   }
 
-  /**
- * Returns a human-readable line for each change that this object has made.
- */
+  /** Returns a human-readable line for each change that this object has made. */
   public List<String> done() {
     return List.copyOf(done);
   }
 
-  public RoleCertificate role(String name) {
-    return new RoleCertificate(root.resolve(name));
+  public RoleCertificateFiles role(String name) {
+    return new RoleCertificateFiles(root.resolve(name));
   }
 
   public boolean hasAuthority() {
     return Files.exists(authorityCertificates());
   }
 
-  /**
- * Returns the trusted CA certificates: the current one first, followed by the older ones.
- */
+  /** Returns the trusted CA certificates: the current one first, followed by the older ones. */
   public List<X509Certificate> authorities() throws IOException {
     return Pem.certificates(authorityCertificates());
   }
@@ -91,9 +89,7 @@ public final class CertificateDirectory {
     done.add(trusted.size() == 1 ? "created " + AUTHORITY : "replaced " + AUTHORITY);
   }
 
-  /**
- * Removes all certificate authorities except the current one from the trusted list.
- */
+  /** Removes all certificate authorities except the current one from the trusted list. */
   public void removeOldAuthorities() throws IOException {
     List<X509Certificate> authorities = authorities();
     if (authorities.size() > 1) {
@@ -103,21 +99,23 @@ public final class CertificateDirectory {
   }
 
   public void issue(String name, Set<String> hosts) throws IOException {
-    RoleCertificate role = role(name);
+    RoleCertificateFiles role = role(name);
     done.add((role.isPresent() ? "replaced " : "created ") + name);
     issue(role, name, hosts);
   }
 
   /** Creates a new key and certificate, and writes them into the role's directory. */
-  public void issue(RoleCertificate role, String commonName, Set<String> hosts) throws IOException {
+  public void issue(RoleCertificateFiles role, String commonName, Set<String> hosts)
+      throws IOException {
     role.write(authority().issue(commonName, hosts, now, valid));
   }
 
   /**
- * Creates a role's key and certificate, unless the role already has a certificate from the current authority that covers these hosts.
- */
+   * Creates a role's key and certificate, unless the role already has a certificate from the
+   * current authority that covers these hosts.
+   */
   public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
-    RoleCertificate role = role(name);
+    RoleCertificateFiles role = role(name);
     if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) {
       issue(role, commonName, hosts);
     }
@@ -136,9 +134,7 @@ public final class CertificateDirectory {
     }
   }
 
-  /**
- * Loads the current certificate authority, including its private key.
- */
+  /** Loads the current certificate authority, including its private key. */
   public CertificateAuthority authority() throws IOException {
     return new CertificateAuthority(
         new TlsCertificate(
@@ -172,17 +168,16 @@ public final class CertificateDirectory {
     }
   }
 
-  /**
- * Renews every role certificate in this directory that is due for renewal.
- */
+  /** Renews every role certificate in this directory that is due for renewal. */
   public void renewAll() throws IOException {
     roles().forEach(name -> renew(role(name)));
   }
 
   /**
- * Renews the role's certificate if it is due for renewal or has expired. Failures are logged, not thrown.
- */
-  public void renew(RoleCertificate role) {
+   * Renews the role's certificate if it is due for renewal or has expired. Failures are logged, not
+   * thrown.
+   */
+  public void renew(RoleCertificateFiles role) {
     try {
       Optional<X509Certificate> renewed = renewed(role.read());
       if (renewed.isPresent() && role.renew(renewed.get())) {

@@ -1,7 +1,7 @@
 package io.sealift.security.authority;
 
 import io.sealift.security.signature.Hashes;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -12,7 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A token that lets one machine join a region, and pins the certificate authority that the machine must trust. The format is {@code sl1.AUTHORITY.SECRET}, with both parts in base64url.
+ * A token that lets one machine join a region, and pins the certificate authority that the machine
+ * must trust. The format is {@code sl1.AUTHORITY.SECRET}, with both parts in base64url.
+ *
  * @param authority the SHA-256 of the authority's certificate
  * @param secret 144 random bits
  */
@@ -38,7 +40,8 @@ public record JoinToken(String authority, String secret) {
   }
 
   private static String pin(X509Certificate certificate) {
-    return BASE64.encodeToString(HexFormat.of().parseHex(LeafCertificateTrust.sha256(certificate)));
+    return BASE64.encodeToString(
+        HexFormat.of().parseHex(LeafCertificateChecker.sha256(certificate)));
   }
 
   public boolean pins(X509Certificate certificate) {

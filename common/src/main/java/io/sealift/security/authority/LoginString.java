@@ -15,7 +15,11 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * A cluster's address, its CA certificates and an access key, encoded as one secret string. Its text is {@code sealift-login1.} and then, in base64url, a CRC-32 of the rest, the line {@code SECRET ID ENDPOINT}, and the certificates in DER. GitLab and GitHub can mask these characters, and no shell needs quotes for them.
+ * A cluster's address, its CA certificates and an access key, encoded as one secret string. Its
+ * text is {@code sealift-login1.} and then, in base64url, a CRC-32 of the rest, the line {@code
+ * SECRET ID ENDPOINT}, and the certificates in DER. GitLab and GitHub can mask these characters,
+ * and no shell needs quotes for them.
+ *
  * @param authorities the CA certificates; empty for plain HTTP, or to use the system's trust store
  */
 public record LoginString(String endpoint, AccessKey accessKey, List<X509Certificate> authorities) {
@@ -33,9 +37,11 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
   }
 
   /**
- * Parses a login. Ignores white space, because mail programs break long lines.
- * @throws IOException if the text is not a login, is damaged, or is from a newer Sealift release. The message never quotes the text; callers prefix it with the text's source
- */
+   * Parses a login. Ignores white space, because mail programs break long lines.
+   *
+   * @throws IOException if the text is not a login, is damaged, or is from a newer Sealift release.
+   *     The message never quotes the text; callers prefix it with the text's source
+   */
   public static LoginString parse(String text) throws IOException {
     String word = text.replaceAll("\\s", "");
     if (!word.startsWith(PREFIX)) {

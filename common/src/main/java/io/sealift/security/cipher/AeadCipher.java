@@ -18,16 +18,18 @@ public interface AeadCipher extends AutoCloseable {
   void begin(byte[] nonce, byte[] associatedData);
 
   /**
- * Encrypts {@code length} bytes of {@code in} into as many bytes of {@code out}. Get the authentication tag afterwards with {@link #copyTag}.
- */
+   * Encrypts {@code length} bytes of {@code in} into as many bytes of {@code out}. Get the
+   * authentication tag afterwards with {@link #copyTag}.
+   */
   void seal(byte[] in, int offset, int length, byte[] out, int outOffset);
 
   /** Copies the tag of the message that was sealed last. */
   void copyTag(byte[] target, int targetOffset);
 
   /**
- * Verifies and decrypts the input into {@code out}. If the tag is wrong, returns false and fills the output range with zeros.
- */
+   * Verifies and decrypts the input into {@code out}. If the tag is wrong, returns false and fills
+   * the output range with zeros.
+   */
   boolean open(byte[] in, int offset, int length, byte[] tag, byte[] out, int outOffset);
 
   /** Wipes the key. */

@@ -20,22 +20,26 @@ import javax.crypto.spec.SecretKeySpec;
  */
 final class JdkCipherWarmUp {
   /**
- * Dummy messages are encrypted at a high rate until this many bytes of real data have passed. This produces several times as many calls as the JIT's compile threshold, which rises when the compiler is busy.
- */
+   * Dummy messages are encrypted at a high rate until this many bytes of real data have passed.
+   * This produces several times as many calls as the JIT's compile threshold, which rises when the
+   * compiler is busy.
+   */
   private static final long EARLY_BYTES = 64 << 20;
 
   private static final int EARLY_BYTES_PER_MESSAGE = 256;
 
   /**
- * After the early phase, the number of real bytes per warm-up message. The warm-up continues because the JIT may discard compiled code and restart its call count.
- */
+   * After the early phase, the number of real bytes per warm-up message. The warm-up continues
+   * because the JIT may discard compiled code and restart its call count.
+   */
   private static final int LATER_BYTES_PER_MESSAGE = 32 << 10;
 
   private static final int AES_BYTES = 16;
 
   /**
- * The lengths used for the last part of warm-up messages. They exercise every branch of the cipher, because the JIT discards compiled code when a branch is taken for the first time.
- */
+   * The lengths used for the last part of warm-up messages. They exercise every branch of the
+   * cipher, because the JIT discards compiled code when a branch is taken for the first time.
+   */
   private static final int[] LAST_LENGTHS = {0, 1, 16, 17, 32, 33};
 
   private final Cipher cipher;
@@ -71,8 +75,10 @@ final class JdkCipherWarmUp {
   }
 
   /**
- * Encrypts one warm-up message in a way that makes the JDK's inner AES-GCM methods run twice as often as their callers. Otherwise the JIT may only inline those methods instead of compiling them separately, and long messages would stay slow.
- */
+   * Encrypts one warm-up message in a way that makes the JDK's inner AES-GCM methods run twice as
+   * often as their callers. Otherwise the JIT may only inline those methods instead of compiling
+   * them separately, and long messages would stay slow.
+   */
   private void sealShortMessage() throws GeneralSecurityException {
     messages++;
     cipher.init(

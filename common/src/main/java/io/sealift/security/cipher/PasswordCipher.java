@@ -76,8 +76,9 @@ public final class PasswordCipher {
   }
 
   /**
- * Derives a cipher for the sealed bytes from the password, or returns empty if their format is unknown. A wrong password is detected only by {@link #open}.
- */
+   * Derives a cipher for the sealed bytes from the password, or returns empty if their format is
+   * unknown. A wrong password is detected only by {@link #open}.
+   */
   public static Optional<PasswordCipher> of(String password, byte[] sealed) {
     if (sealed.length < OVERHEAD) {
       return Optional.empty();
@@ -91,8 +92,9 @@ public final class PasswordCipher {
   }
 
   /**
- * Whether the bytes were encrypted in a newer format version. Returns false if they can be decrypted in the current format, which means that only their version field is corrupt.
- */
+   * Whether the bytes were encrypted in a newer format version. Returns false if they can be
+   * decrypted in the current format, which means that only their version field is corrupt.
+   */
   public static boolean isNewer(byte[] sealed, List<String> passwords) {
     int version = sealed.length < OVERHEAD ? 0 : ByteBuffer.wrap(sealed).getInt();
     if (version <= VERSION || version > Byte.MAX_VALUE) {

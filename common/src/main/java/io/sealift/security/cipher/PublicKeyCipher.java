@@ -40,19 +40,19 @@ public final class PublicKeyCipher {
         HPKE.mode_base, HPKE.kem_X25519_SHA256, HPKE.kdf_HKDF_SHA256, HPKE.aead_AES_GCM256);
   }
 
-  /**
- * Derives the public key from a secret of 32 random bytes.
- */
+  /** Derives the public key from a secret of 32 random bytes. */
   public static byte[] publicKey(byte[] secret) {
     HPKE hpke = suite();
     return hpke.serializePublicKey(hpke.deriveKeyPair(secret).getPublic());
   }
 
   /**
- * Returns a stream that encrypts into {@code target}. Closing the stream writes the final chunk, but leaves {@code target} open.
- * @param context bytes to which the ciphertext is bound; decryption needs the same bytes
- * @throws IOException also if the public key is not a usable X25519 key
- */
+   * Returns a stream that encrypts into {@code target}. Closing the stream writes the final chunk,
+   * but leaves {@code target} open.
+   *
+   * @param context bytes to which the ciphertext is bound; decryption needs the same bytes
+   * @throws IOException also if the public key is not a usable X25519 key
+   */
   public static OutputStream encrypt(byte[] publicKey, byte[] context, OutputStream target)
       throws IOException {
     HPKE hpke = suite();
@@ -67,8 +67,10 @@ public final class PublicKeyCipher {
   }
 
   /**
- * Returns a stream that decrypts {@code source}. Reading throws {@link IOException} if a chunk is altered, missing, or encrypted for another key. The stream never reads past the final chunk, and closing it closes {@code source}.
- */
+   * Returns a stream that decrypts {@code source}. Reading throws {@link IOException} if a chunk is
+   * altered, missing, or encrypted for another key. The stream never reads past the final chunk,
+   * and closing it closes {@code source}.
+   */
   public static InputStream decrypt(byte[] secret, byte[] context, InputStream source)
       throws IOException {
     HPKE hpke = suite();

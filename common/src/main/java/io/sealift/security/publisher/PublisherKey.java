@@ -24,9 +24,12 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
       Pattern.compile("(?:(.*?)\\s)??((?:sk-)?(?:ssh|ecdsa)-\\S+)\\s+(AAAA\\S+)(.*)");
 
   /**
- * Reads a line of a {@code .pub} file, or of a file of allowed signers.
- * @throws IllegalArgumentException if the line has options, or no usable key. Callers prefix the message with the line's location. The message never quotes the line, which may be part of a private key
- */
+   * Reads a line of a {@code .pub} file, or of a file of allowed signers.
+   *
+   * @throws IllegalArgumentException if the line has options, or no usable key. Callers prefix the
+   *     message with the line's location. The message never quotes the line, which may be part of a
+   *     private key
+   */
   public static PublisherKey parse(String line) {
     Matcher parts = LINE.matcher(line.strip());
     if (line.length() > PublisherSignature.MAX_CHARACTERS || !parts.matches()) {
@@ -38,7 +41,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
       throw new IllegalArgumentException("has options, which Sealift does not apply; remove them");
     }
     byte[] key = PublisherSignature.decode(parts.group(3));
-    var unused = SshKeys.read(key);
+    var unused = SshSignatureVerifiers.read(key);
     if (parts.group(4).matches(".*(ssh|ecdsa)-\\S+\\s+AAAA.*")) {
       throw new IllegalArgumentException("has two keys; put each into its own line");
     }
@@ -48,7 +51,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
           "needs a comment of at most %d printable characters".formatted(MAX_NAME));
     }
     return new PublisherKey(
-        SshKeys.fingerprint(key),
+        SshSignatureVerifiers.fingerprint(key),
         new SshWireFormat(key).nextText() + " " + parts.group(3),
         name.isEmpty() ? Optional.empty() : Optional.of(name));
   }

@@ -9,15 +9,18 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with the signed text. An instance is not necessarily valid: use {@link #verify} to check it.
+ * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with the signed text. An
+ * instance is not necessarily valid: use {@link #verify} to check it.
+ *
  * @param signer the fingerprint of its key, as in {@link PublisherKey}
  * @param text the signed text of a {@link PublisherStatement}
  * @param value the signature as one line of base64
  */
 public record PublisherSignature(String signer, String text, String value) {
   /**
- * The SSH signature namespace. It prevents a signature of a Git commit or a file from being accepted as an image signature.
- */
+   * The SSH signature namespace. It prevents a signature of a Git commit or a file from being
+   * accepted as an image signature.
+   */
   public static final String NAMESPACE = "sealift";
 
   /** The longest signature or key line. It is enough for RSA with 8192 bits. */
@@ -35,11 +38,14 @@ public record PublisherSignature(String signer, String text, String value) {
   }
 
   /**
- * Checks a signature. Anybody can make one, so the caller must still decide whether it trusts the signer.
- * @param given the signature as {@code ssh-keygen} writes it, or only its base64 body
- * @return empty if it is not a signature of this statement
- * @throws IllegalArgumentException if the signature is malformed, or its key is unusable. Callers prefix the message with a name for the signature
- */
+   * Checks a signature. Anybody can make one, so the caller must still decide whether it trusts the
+   * signer.
+   *
+   * @param given the signature as {@code ssh-keygen} writes it, or only its base64 body
+   * @return empty if it is not a signature of this statement
+   * @throws IllegalArgumentException if the signature is malformed, or its key is unusable. Callers
+   *     prefix the message with a name for the signature
+   */
   public static Optional<PublisherSignature> verify(PublisherStatement statement, String given) {
     SshWireFormat.require(given.length() <= MAX_CHARACTERS);
     byte[] whole = decode(given.replace(BEGIN, "").replace(END, "").replaceAll("\\s", ""));
@@ -47,7 +53,7 @@ public record PublisherSignature(String signer, String text, String value) {
     SshWireFormat.require(Arrays.equals(fields.take(MAGIC.length), MAGIC));
     SshWireFormat.require(Arrays.equals(fields.take(VERSION.length), VERSION));
     byte[] key = fields.next();
-    SshKeys.Verifier verifier = SshKeys.read(key);
+    SshSignatureVerifiers.Verifier verifier = SshSignatureVerifiers.read(key);
     boolean isOfImage = fields.nextText().equals(NAMESPACE);
     // Require an empty reserved field, because the signature does not cover its content.
     SshWireFormat.require(fields.next().length == 0);
@@ -62,7 +68,7 @@ public record PublisherSignature(String signer, String text, String value) {
       return isOfImage && verifier.verifies(algorithm, bytes, signed(hash, message(statement)))
           ? Optional.of(
               new PublisherSignature(
-                  SshKeys.fingerprint(key),
+                  SshSignatureVerifiers.fingerprint(key),
                   statement.text(),
                   Base64.getEncoder().encodeToString(whole)))
           : Optional.empty();
@@ -88,9 +94,7 @@ public record PublisherSignature(String signer, String text, String value) {
     }
   }
 
-  /**
- * Whether the signed text equals this statement. Does not verify the signature.
- */
+  /** Whether the signed text equals this statement. Does not verify the signature. */
   public boolean isOf(PublisherStatement statement) {
     return text.equals(statement.text());
   }

@@ -24,9 +24,7 @@ final class SshWireFormat {
     return all.array();
   }
 
-  /**
- * Reads a fixed number of bytes, without a length prefix.
- */
+  /** Reads a fixed number of bytes, without a length prefix. */
   byte[] take(int length) {
     require(length >= 0 && length <= bytes.remaining());
     byte[] taken = new byte[length];

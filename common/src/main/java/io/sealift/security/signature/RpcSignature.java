@@ -6,8 +6,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The signature {@code HMAC-SHA1}, version 1.0, of Alibaba Cloud's RPC requests. The signature is sent as a request parameter, and covers all other parameters. Pure functions.
- * <p>Clients disagree about parameters without a value: most sign them, some leave them out. Both forms are accepted, and every value is always signed.
+ * The signature {@code HMAC-SHA1}, version 1.0, of Alibaba Cloud's RPC requests. The signature is
+ * sent as a request parameter, and covers all other parameters. Pure functions.
+ *
+ * <p>Clients disagree about parameters without a value: most sign them, some leave them out. Both
+ * forms are accepted, and every value is always signed.
  */
 public final class RpcSignature {
   /** The parameter that carries the signature. */
@@ -15,9 +18,7 @@ public final class RpcSignature {
 
   private RpcSignature() {}
 
-  /**
- * Returns the string to sign, including parameters with empty values.
- */
+  /** Returns the string to sign, including parameters with empty values. */
   public static String stringToSign(String method, List<Map.Entry<String, String>> parameters) {
     return stringToSign(method, parameters.stream());
   }
@@ -41,8 +42,8 @@ public final class RpcSignature {
   }
 
   /**
- * Whether {@code given} is a valid signature of any of the strings. Compares in constant time.
- */
+   * Whether {@code given} is a valid signature of any of the strings. Compares in constant time.
+   */
   public static boolean matches(String secret, Set<String> stringsToSign, String given) {
     boolean matches = false;
     for (String text : stringsToSign) {

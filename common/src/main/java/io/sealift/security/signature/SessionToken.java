@@ -38,9 +38,7 @@ public record SessionToken(
         FORMAT.sign(key.secret(), key.id(), sessionId, begun, expires));
   }
 
-  /**
- * Whether the access key id has a format that a session token can hold.
- */
+  /** Whether the access key id has a format that a session token can hold. */
   public static boolean canName(String accessKeyId) {
     return KEY_ID.matcher(accessKeyId).matches();
   }
@@ -67,8 +65,10 @@ public record SessionToken(
   }
 
   /**
- * Derives the session's second secret, which the console's page sends in a header. Browsers send a cookie to every port of a host, so another server on that host can learn the session token, but not this secret. Renewing the token does not change this secret.
- */
+   * Derives the session's second secret, which the console's page sends in a header. Browsers send
+   * a cookie to every port of a host, so another server on that host can learn the session token,
+   * but not this secret. Renewing the token does not change this secret.
+   */
   public String pageSecret(String secret) {
     return Hashes.hmacSha256Hex(
         secret, "SEALIFT-PAGE-V1", accessKeyId, sessionId, String.valueOf(begun.getEpochSecond()));

@@ -6,7 +6,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Creates signatures that, unlike those of tickets, stay valid after a restart. The keys are derived from secrets that all coordinators share, so there is no further file to share or back up. Safe for use by many threads.
+ * Creates signatures that, unlike those of tickets, stay valid after a restart. The keys are
+ * derived from secrets that all coordinators share, so there is no further file to share or back
+ * up. Safe for use by many threads.
  */
 public final class TextSigner {
   private final List<KeyPair> keys;
@@ -23,9 +25,11 @@ public final class TextSigner {
   }
 
   /**
- * Returns the signature in base64.
- * @param purpose one line that says what the text is for. The signature is valid only for this purpose
- */
+   * Returns the signature in base64.
+   *
+   * @param purpose one line that says what the text is for. The signature is valid only for this
+   *     purpose
+   */
   public String sign(String purpose, String text) {
     return Base64.getEncoder()
         .encodeToString(

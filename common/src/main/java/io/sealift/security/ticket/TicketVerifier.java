@@ -72,9 +72,7 @@ public final class TicketVerifier {
     byCoordinator.remove(coordinatorId);
   }
 
-  /**
- * Sets a callback that runs whenever a transfer starts or continues with a valid ticket.
- */
+  /** Sets a callback that runs whenever a transfer starts or continues with a valid ticket. */
   public void onUse(Runnable other) {
     observer = other;
   }

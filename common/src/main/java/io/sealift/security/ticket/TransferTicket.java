@@ -49,10 +49,13 @@ public sealed interface TransferTicket {
       implements TransferTicket {}
 
   /**
- * The older version for the patches of a {@link Pull}.
- * @param atTarget the target's snapshot
- * @param atSource the source region's snapshot of the same version, present only if both the source and the importer are allowed to read it. If empty, a patch may reuse only whole pages of that version
- */
+   * The older version for the patches of a {@link Pull}.
+   *
+   * @param atTarget the target's snapshot
+   * @param atSource the source region's snapshot of the same version, present only if both the
+   *     source and the importer are allowed to read it. If empty, a patch may reuse only whole
+   *     pages of that version
+   */
   record PatchBase(SnapshotId atTarget, Optional<SnapshotId> atSource) {}
 
   /**
@@ -120,7 +123,8 @@ public sealed interface TransferTicket {
   }
 
   /**
- * Allows a request that tests whether a key of the key service is usable. The request body identifies the key, and must hash to {@code bodySha256}.
- */
+   * Allows a request that tests whether a key of the key service is usable. The request body
+   * identifies the key, and must hash to {@code bodySha256}.
+   */
   record TryKey(RegionId region, String bodySha256, Instant expires) implements TransferTicket {}
 }

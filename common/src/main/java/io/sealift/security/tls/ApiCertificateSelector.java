@@ -20,15 +20,19 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the server certificate for each API connection. The default is the configured certificate, which may come from a public CA. The cluster's own certificate is used if the client requests it through {@link ClusterSocketFactory}, or if the configured certificate does not cover the requested host name. Thread-safe.
+ * Chooses the server certificate for each API connection. The default is the configured
+ * certificate, which may come from a public CA. The cluster's own certificate is used if the client
+ * requests it through {@link ClusterSocketFactory}, or if the configured certificate does not cover
+ * the requested host name. Thread-safe.
  */
 public final class ApiCertificateSelector extends X509ExtendedKeyManager {
   private final Supplier<TlsCertificate> configured;
   private final Supplier<TlsCertificate> ofCluster;
 
   /**
- * The chosen certificates by alias. They are remembered because Java requests the key and the chain separately, and the certificate may be renewed between the two calls.
- */
+   * The chosen certificates by alias. They are remembered because Java requests the key and the
+   * chain separately, and the certificate may be renewed between the two calls.
+   */
   private final Map<String, TlsCertificate> chosen = new ConcurrentHashMap<>();
 
   public ApiCertificateSelector(
@@ -60,10 +64,12 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
   }
 
   /**
- * Sets the ALPN protocols by which a client asks for the cluster's certificate. Call it for each new {@link SSLEngine} before its handshake.
- */
+   * Sets the ALPN protocols by which a client asks for the cluster's certificate. Call it for each
+   * new {@link SSLEngine} before its handshake.
+   */
   public void prepare(SSLEngine engine) {
-    // Use a fixed protocol list, because TLS 1.2 would call an ALPN selector only after choosing the certificate.
+    // Use a fixed protocol list, because TLS 1.2 would call an ALPN selector only after choosing
+    // the certificate.
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(
         Stream.concat(authorityOf(own()).stream(), Stream.of("http/1.1", "http/1.0"))

@@ -7,9 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * Checks certificates for expiry, and formats their expiry dates for messages.
- */
+/** Checks certificates for expiry, and formats their expiry dates for messages. */
 public final class CertificateExpiry {
   /** Users are warned this long before a certificate expires. */
   public static final Duration WARNING = Duration.ofDays(30);

@@ -9,17 +9,16 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs the expiry and renewal of certificates. Confined to one thread.
- */
+/** Logs the expiry and renewal of certificates. Confined to one thread. */
 public final class CertificateExpiryLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(CertificateExpiryLog.class);
 
   private final Map<String, Instant> quietUntil = new HashMap<>();
 
   /**
- * Logs a warning about an expiring certificate, at most once a day, plus once when the certificate has just expired.
- */
+   * Logs a warning about an expiring certificate, at most once a day, plus once when the
+   * certificate has just expired.
+   */
   public void warn(String name, Instant end, Instant now) {
     quietUntil.values().removeIf(until -> until.isBefore(now));
     String reason = name + " " + CertificateExpiry.describe(end, now);

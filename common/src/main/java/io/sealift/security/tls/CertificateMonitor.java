@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches a certificate file and its key file, and reports a new certificate. While the two files do not match, for example because only one has been replaced yet, the old certificate stays in use. Checks every ten seconds, on a separate thread.
+ * Watches a certificate file and its key file, and reports a new certificate. While the two files
+ * do not match, for example because only one has been replaced yet, the old certificate stays in
+ * use. Checks every ten seconds, on a separate thread.
  */
 public final class CertificateMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(CertificateMonitor.class);
@@ -67,8 +69,9 @@ public final class CertificateMonitor implements AutoCloseable {
   }
 
   /**
- * Returns why the certificate or key file was unusable at the last check, or empty if both were valid.
- */
+   * Returns why the certificate or key file was unusable at the last check, or empty if both were
+   * valid.
+   */
   public Optional<String> problem() {
     String reason = problem;
     return reason.isEmpty() ? Optional.empty() : Optional.of(reason);

@@ -18,8 +18,10 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
   }
 
   /**
- * Checks that the certificate and key files are both configured and match. Expiry is not checked, because the clock may be wrong, and a process that exits with a configuration error is not restarted.
- */
+   * Checks that the certificate and key files are both configured and match. Expiry is not checked,
+   * because the clock may be wrong, and a process that exits with a configuration error is not
+   * restarted.
+   */
   @Override
   public List<String> problems(ConfigValues values) {
     boolean hasCertificate = values.find(certificate).isPresent();

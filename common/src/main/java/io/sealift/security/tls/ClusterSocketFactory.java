@@ -12,12 +12,16 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Creates TLS sockets for the API that trust only the given authorities. The handshake names the cluster's authority, so that {@link ApiCertificateSelector} presents the cluster's certificate instead of a public one. That name is sent as an application protocol (ALPN), which other servers ignore. The server name (SNI) is left unchanged, because firewalls and load balancers route by it. Thread-safe.
+ * Creates TLS sockets for the API that trust only the given authorities. The handshake names the
+ * cluster's authority, so that {@link ApiCertificateSelector} presents the cluster's certificate
+ * instead of a public one. That name is sent as an application protocol (ALPN), which other servers
+ * ignore. The server name (SNI) is left unchanged, because firewalls and load balancers route by
+ * it. Thread-safe.
  */
 public final class ClusterSocketFactory extends SSLSocketFactory {
   /**
- * The prefix of the name of every cluster's certificate authority. It is followed by a number.
- */
+   * The prefix of the name of every cluster's certificate authority. It is followed by a number.
+   */
   public static final String AUTHORITY_PREFIX = "sealift-ca-";
 
   private final SSLSocketFactory sockets;

@@ -1,7 +1,7 @@
 package io.sealift.security.tls;
 
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,7 +28,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes certificates and keys in PEM, as OpenSSL, Kafka and Vert.x use them. Error messages name the file, but never quote its content.
+ * Reads and writes certificates and keys in PEM, as OpenSSL, Kafka and Vert.x use them. Error
+ * messages name the file, but never quote its content.
  */
 public final class Pem {
   private static final Pattern KEY =
@@ -83,9 +84,11 @@ public final class Pem {
   }
 
   /**
- * Reads a file's certificates. The first is the leaf certificate of a chain, or the newest authority in a CA file. The file may also contain a key.
- * @throws IOException if the file cannot be read, or contains no certificate
- */
+   * Reads a file's certificates. The first is the leaf certificate of a chain, or the newest
+   * authority in a CA file. The file may also contain a key.
+   *
+   * @throws IOException if the file cannot be read, or contains no certificate
+   */
   public static List<X509Certificate> certificates(Path file) throws IOException {
     return certificates(file.toString(), new String(read(file), StandardCharsets.US_ASCII));
   }
@@ -105,9 +108,11 @@ public final class Pem {
   }
 
   /**
- * Parses certificates from the output of {@link #toDer} or from PEM blocks. The result may be empty.
- * @throws IOException if the bytes are not X.509 certificates
- */
+   * Parses certificates from the output of {@link #toDer} or from PEM blocks. The result may be
+   * empty.
+   *
+   * @throws IOException if the bytes are not X.509 certificates
+   */
   public static List<X509Certificate> fromDer(String source, byte[] bytes) throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -201,7 +206,8 @@ public final class Pem {
       throw new IOException(file + ": " + Directories.whyNoFile(file));
     }
     if (!Files.isReadable(file)) {
-      throw new IOException("%s: the user %s may not read it".formatted(file, ActingUser.name()));
+      throw new IOException(
+          "%s: the user %s may not read it".formatted(file, EffectiveUser.name()));
     }
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("%s: is larger than 256 KiB".formatted(file));

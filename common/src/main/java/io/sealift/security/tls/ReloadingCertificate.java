@@ -42,8 +42,9 @@ public final class ReloadingCertificate {
   }
 
   /**
- * Reloads the certificate from its file. If the file is unreadable, returns the certificate that was last loaded.
- */
+   * Reloads the certificate from its file. If the file is unreadable, returns the certificate that
+   * was last loaded.
+   */
   public X509Certificate current() {
     try {
       X509Certificate found = Pem.certificates(file).get(0);

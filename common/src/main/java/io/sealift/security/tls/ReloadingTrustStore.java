@@ -15,9 +15,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * by many threads.
  */
 public final class ReloadingTrustStore extends X509ExtendedTrustManager {
-  /**
- * Loads the candidate CA certificates for verifying a certificate chain.
- */
+  /** Loads the candidate CA certificates for verifying a certificate chain. */
   @FunctionalInterface
   interface Source {
     List<X509Certificate> read(List<X509Certificate> chain) throws IOException;

@@ -36,11 +36,12 @@ public final class ServerCertificateProbe {
   }
 
   /**
- * Returns a context that accepts every certificate. Callers must not send secrets over such a connection.
- */
+   * Returns a context that accepts every certificate. Callers must not send secrets over such a
+   * connection.
+   */
   public static SSLContext trustingAll(Optional<TlsCertificate> own) {
     KeyManager[] keys =
         own.map(shown -> shown.keyManagers().getKeyManagers()).orElse(new KeyManager[0]);
-    return TrustedAuthorities.context("TLS", keys, new LeafCertificateTrust(any -> {}));
+    return TrustedAuthorities.context("TLS", keys, new LeafCertificateChecker(any -> {}));
   }
 }

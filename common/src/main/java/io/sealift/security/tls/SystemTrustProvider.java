@@ -33,8 +33,9 @@ public final class SystemTrustProvider extends Provider {
   }
 
   /**
- * Makes the system's trust store the default for the whole process. Idempotent. This is slow, so do not call it at the start of every command.
- */
+   * Makes the system's trust store the default for the whole process. Idempotent. This is slow, so
+   * do not call it at the start of every command.
+   */
   public static synchronized void install() {
     if (Security.insertProviderAt(new SystemTrustProvider(), 1) > 0) {
       SSLContext.setDefault(SystemTrustStore.ofProcess().context());

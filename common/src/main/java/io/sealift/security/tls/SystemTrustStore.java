@@ -20,7 +20,11 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /**
- * The operating system's CA certificates, found as OpenSSL and curl find them: in a bundle file and in a directory of hash-named files. They are trusted for all servers outside the cluster, and never for the cluster's own. Java's {@code cacerts} is never used. Each new TLS session reads the files again, so a running service notices a change.
+ * The operating system's CA certificates, found as OpenSSL and curl find them: in a bundle file and
+ * in a directory of hash-named files. They are trusted for all servers outside the cluster, and
+ * never for the cluster's own. Java's {@code cacerts} is never used. Each new TLS session reads the
+ * files again, so a running service notices a change.
+ *
  * @param root the root of the file system, for the distributions' paths
  */
 public record SystemTrustStore(Map<String, String> environment, Path root) {
@@ -50,9 +54,7 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
     return of(System.getenv());
   }
 
-  /**
- * Returns a TLS context for clients. The CA files are not read until a handshake needs them.
- */
+  /** Returns a TLS context for clients. The CA files are not read until a handshake needs them. */
   public SSLContext context() {
     SSLContext context = TrustedAuthorities.context(checks());
     // Expire TLS sessions after a minute instead of a day: a resumed session checks no certificate,
@@ -70,7 +72,8 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
       return authorities();
     } catch (IOException e) {
       if (ClusterSocketFactory.authorityName(chain.get(0)).isPresent()) {
-        // The issuer is a Sealift cluster's CA, so missing system CAs are not the problem. Let the handshake fail with an untrusted certificate instead.
+        // The issuer is a Sealift cluster's CA, so missing system CAs are not the problem. Let the
+        // handshake fail with an untrusted certificate instead.
         return List.of();
       }
       throw e;
@@ -78,9 +81,10 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
   }
 
   /**
- * Reads all authorities.
- * @throws IOException if there are none, or an environment variable names a missing file
- */
+   * Reads all authorities.
+   *
+   * @throws IOException if there are none, or an environment variable names a missing file
+   */
   public List<X509Certificate> authorities() throws IOException {
     List<X509Certificate> all = inBundle(any -> true);
     String directories = variable(DIRECTORY).orElse(root.resolve("etc/ssl/certs").toString());

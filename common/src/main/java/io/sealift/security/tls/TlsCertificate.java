@@ -37,7 +37,7 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
 
   /** SHA-256 of the own certificate, in 64 hexadecimal digits. */
   public String sha256() {
-    return LeafCertificateTrust.sha256(certificate());
+    return LeafCertificateChecker.sha256(certificate());
   }
 
   public KeyManagerFactory keyManagers() {
@@ -77,9 +77,7 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
     return hosts;
   }
 
-  /**
- * Returns the certificate's common name (CN), which identifies the holder's role to Kafka.
- */
+  /** Returns the certificate's common name (CN), which identifies the holder's role to Kafka. */
   public static String commonNameOf(X509Certificate certificate) {
     return certificate.getSubjectX500Principal().getName().replaceFirst("^.*CN=([^,]+).*$", "$1");
   }

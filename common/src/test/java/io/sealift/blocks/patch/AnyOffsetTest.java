@@ -5,7 +5,7 @@ import static io.sealift.blocks.patch.MemoryDisk.PAGE;
 import static io.sealift.blocks.patch.MemoryDisk.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.MemoryPatch.Knowledge;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.FailureException;
@@ -85,7 +85,7 @@ class AnyOffsetTest {
             List.of(
                 new PatchInstruction(1, 5 * PAGE),
                 new PatchInstruction(BLOCK - 1, PatchInstruction.ZEROS)));
-    try (CheckedBlock buffer = new CheckedBlock(BLOCK)) {
+    try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(BLOCK)) {
       return new SegmentReceiver(claimed.hashes(0), block -> {}, buffer, StopSignal.NONE)
           .apply(
               MemoryPatch.unit(claimed.geometry(), 1, plan, new byte[0]),

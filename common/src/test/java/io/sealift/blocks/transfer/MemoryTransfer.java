@@ -2,9 +2,9 @@ package io.sealift.blocks.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.MemoryDisk;
 import io.sealift.blocks.patch.MemoryPatch;
@@ -106,7 +106,7 @@ final class MemoryTransfer {
   }
 
   /** Whatever happens, a block is written at most once, and only with the sender's bytes. */
-  private void write(CheckedBlock checked) {
+  private void write(VerifiedBlockBuffer checked) {
     int block = checked.number();
     byte[] plain = checked.plain();
     int length = checked.length();
@@ -121,7 +121,7 @@ final class MemoryTransfer {
 
   static SegmentReceiver receiver(ChannelSegmentSource source, SegmentWriter writer) {
     return new SegmentReceiver(
-        source.hashes(), writer, new CheckedBlock(MemoryDisk.BLOCK), StopSignal.NONE);
+        source.hashes(), writer, new VerifiedBlockBuffer(MemoryDisk.BLOCK), StopSignal.NONE);
   }
 
   /** The steps of an agent that receives an import. */

@@ -89,7 +89,7 @@ class DialerTest {
   }
 
   /** Allows only one port, and leads every name to this machine. */
-  private Proxies proxy(int allowed) throws IOException {
+  private ProxySettings proxy(int allowed) throws IOException {
     ServerSocket proxy = kept(new ServerSocket(0));
     inBackground(
         () -> {
@@ -97,7 +97,7 @@ class DialerTest {
             relay(kept(proxy.accept()), allowed);
           }
         });
-    return new Proxies(Map.of("HTTPS_PROXY", "me:secret@" + local(proxy.getLocalPort())));
+    return new ProxySettings(Map.of("HTTPS_PROXY", "me:secret@" + local(proxy.getLocalPort())));
   }
 
   private void relay(Socket client, int allowed) throws IOException {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.net.dial.NetworkPathFault.Cause;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.security.authority.CertificateAuthority;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -118,7 +118,7 @@ class NetworkPathProbeTest {
   void noCheckResumesASessionBecauseThatNeedsALargePacket() throws Exception {
     answerWithTls();
     AtomicInteger shown = new AtomicInteger();
-    var trust = LeafCertificateTrust.context(any -> shown.incrementAndGet()).getSocketFactory();
+    var trust = LeafCertificateChecker.context(any -> shown.incrementAndGet()).getSocketFactory();
     NetworkPathProbe check =
         new NetworkPathProbe(
             new Endpoint("localhost", server.getLocalPort()), PortKind.BLOCK, Optional.of(trust));
@@ -131,7 +131,7 @@ class NetworkPathProbeTest {
   @Test
   void aForeignCertificateIsNamedByItsIssuer() throws Exception {
     answerWithTls();
-    var trust = Optional.of(LeafCertificateTrust.pinned("00").getSocketFactory());
+    var trust = Optional.of(LeafCertificateChecker.pinned("00").getSocketFactory());
 
     assertThat(new NetworkPathProbe(address(), PortKind.API, trust).fault().orElseThrow().finding())
         .endsWith("(its certificate is from \"CN=Firewall\")");

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -31,7 +31,7 @@ class BufferedResponseTest {
 
   private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
   private final URI url = URI.create("http://127.0.0.1:" + server.getLocalPort());
-  private final HttpTarget target = HttpTarget.of(url, Optional.empty(), Proxies.NONE);
+  private final HttpTarget target = HttpTarget.of(url, Optional.empty(), ProxySettings.NONE);
 
   BufferedResponseTest() throws IOException {}
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -42,7 +42,11 @@ class HttpCallTest {
     URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
     HttpCall call =
         new HttpCall(
-            "GET", uri, Map.of(), HttpTarget.of(uri, Optional.empty(), Proxies.NONE), timeout);
+            "GET",
+            uri,
+            Map.of(),
+            HttpTarget.of(uri, Optional.empty(), ProxySettings.NONE),
+            timeout);
     FutureTask<BufferedResponse> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
     new Thread(answer).start();
     return answer;

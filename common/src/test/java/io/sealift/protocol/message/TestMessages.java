@@ -92,7 +92,7 @@ final class TestMessages {
         new TaskMessage.CommitTarget(
             HEAD,
             List.of(
-                new SnapshotCommit(
+                new SnapshotToCommit(
                     PLAN,
                     PREPARED,
                     List.of(
@@ -143,7 +143,8 @@ final class TestMessages {
             72,
             37_748_736,
             List.of(
-                new SnapshotProblem(SNAPSHOT, true, new UntrustedText("block 3 does not open")))),
+                new SnapshotVerificationProblem(
+                    SNAPSHOT, true, new UntrustedText("block 3 does not open")))),
         new ReportMessage.DamageSuspected(AGENT, SOUTH, SNAPSHOT, 3),
         new ReportMessage.KeyChanged(HEAD, ATTEMPT, AGENT, DESCRIBED),
         new ReportMessage.StoreInventory(AGENT, SOUTH, List.of(SNAPSHOT)),

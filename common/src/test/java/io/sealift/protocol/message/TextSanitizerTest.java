@@ -100,7 +100,9 @@ class TextSanitizerTest {
             1,
             1,
             Collections.nCopies(
-                10_000, new SnapshotProblem(new SnapshotId("s-1"), true, new UntrustedText(LONG))));
+                10_000,
+                new SnapshotVerificationProblem(
+                    new SnapshotId("s-1"), true, new UntrustedText(LONG))));
 
     assertThat(verified.problems())
         .hasSize(100)

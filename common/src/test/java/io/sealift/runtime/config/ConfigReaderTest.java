@@ -276,7 +276,7 @@ class ConfigReaderTest {
 
   @Test
   void anUnreadableFileGetsAReason() {
-    assertThat(ConfigFile.reason(new AccessDeniedException("/secret")))
+    assertThat(ConfigFileReader.reason(new AccessDeniedException("/secret")))
         .isEqualTo("this user may not read /secret");
   }
 }

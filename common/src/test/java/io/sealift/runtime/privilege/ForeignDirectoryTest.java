@@ -19,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Another user plants links in a directory, and swaps them while root works there. */
 @SuppressWarnings("try") // A scope of a user only has to be open.
 class ForeignDirectoryTest {
-  private static final ActingUser OTHER = new ActingUser(65534, List.of(65534));
+  private static final EffectiveUser OTHER = new EffectiveUser(65534, List.of(65534));
   private Path foreign;
   private Path secret;
 
   @BeforeEach
   void plantALink(@TempDir Path directory) throws IOException {
-    assumeMachine(ActingUser.isRoot(), "needs root");
+    assumeMachine(EffectiveUser.isRoot(), "needs root");
     Files.setAttribute(directory, "unix:mode", 0755);
     foreign =
         Files.setAttribute(
@@ -71,13 +71,13 @@ class ForeignDirectoryTest {
   @Test
   void asThatUserNoThreadAndNoProgramReachesRootsFiles() throws Exception {
     Path planted = foreign.resolve("link/file");
-    try (ActingUser.Scope other = OTHER.enter()) {
+    try (EffectiveUser.Scope other = OTHER.enter()) {
       FutureTask<String> read = new FutureTask<>(() -> Files.readString(planted));
       new Thread(read).start();
       assertThatThrownBy(read::get).hasCauseInstanceOf(AccessDeniedException.class);
       assertThat(Subprocesses.systemTool(List.of("cat", planted.toString())).start().waitFor())
           .isNotZero();
-      assertThat(ActingUser.asRoot(() -> Files.readString(secret))).isEqualTo("secret");
+      assertThat(EffectiveUser.asRoot(() -> Files.readString(secret))).isEqualTo("secret");
       Files.createFile(foreign.resolve("new"));
     }
     assertThat(ownerOf(foreign.resolve("new"))).isEqualTo(OTHER.uid());
@@ -126,7 +126,7 @@ class ForeignDirectoryTest {
   @Test
   void noProgramIsChosenForRootWhileItActsAsThatUser() throws IOException {
     Files.setAttribute(Files.createFile(foreign.resolve("systemctl")), "unix:mode", 0755);
-    try (ActingUser.Scope other = OTHER.enter()) {
+    try (EffectiveUser.Scope other = OTHER.enter()) {
       assertThatThrownBy(() -> Subprocesses.find("systemctl", foreign.toString()))
           .hasMessageContaining("root does not run");
     }

@@ -39,7 +39,7 @@ class WrongClockCertificatesTest {
   @ValueSource(strings = {"1970-01-01T00:00:09Z", "2026-12-01T00:00:00Z", "2099-01-01T00:00:00Z"})
   void aRenewalByAWrongClockLeavesAValidCertificate(Instant wrong, @TempDir Path root)
       throws IOException {
-    RoleCertificate role = setUp(root, NOW);
+    RoleCertificateFiles role = setUp(root, NOW);
 
     new CertificateDirectory(root, wrong, YEAR).renewAll();
 
@@ -47,7 +47,7 @@ class WrongClockCertificatesTest {
     assertThat(role.expiresAt()).isAfterOrEqualTo(NOW.plus(YEAR));
   }
 
-  private static RoleCertificate setUp(Path root, Instant now) throws IOException {
+  private static RoleCertificateFiles setUp(Path root, Instant now) throws IOException {
     CertificateDirectory directory = new CertificateDirectory(root, now, YEAR);
     directory.createAuthority();
     directory.issue("a", Set.of());

@@ -67,15 +67,15 @@ class SystemTrustStoreTest {
     connect(running, NAME);
     assertThatThrownBy(() -> connect(running, "wrong.example"))
         .hasMessageContaining("No subject alternative")
-        .matches(CertificateProblem::hasWrongName)
-        .matches(e -> !CertificateProblem.isUntrusted(e));
+        .matches(TlsErrorClassifier::hasWrongName)
+        .matches(e -> !TlsErrorClassifier.isUntrusted(e));
 
     write(store, other);
     write("etc/ssl/certs/forgotten.pem", pem);
     assertThatThrownBy(() -> connect(running, NAME))
         .hasMessageContaining("PKIX")
-        .matches(CertificateProblem::isUntrusted)
-        .matches(e -> !CertificateProblem.hasWrongName(e));
+        .matches(TlsErrorClassifier::isUntrusted)
+        .matches(e -> !TlsErrorClassifier.hasWrongName(e));
   }
 
   @Test
@@ -86,8 +86,8 @@ class SystemTrustStoreTest {
     SSLContext replaced = machine(Map.of("SSL_CERT_FILE", write("other.pem", other)));
     assertThatThrownBy(() -> connect(replaced, NAME))
         .hasMessageContaining("PKIX")
-        .matches(CertificateProblem::isUntrusted)
-        .matches(e -> !CertificateProblem.hasWrongName(e));
+        .matches(TlsErrorClassifier::isUntrusted)
+        .matches(e -> !TlsErrorClassifier.hasWrongName(e));
   }
 
   @Test

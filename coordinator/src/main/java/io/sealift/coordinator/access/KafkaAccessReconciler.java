@@ -59,7 +59,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   private final Optional<ProducerAclReconciler> producers;
   private final short replicas;
   private final ClusterStateReplica view;
-  private final RemovedRegions removals;
+  private final RegionRemovalMarkers removals;
   private final BackgroundScheduler thread = new BackgroundScheduler("kafka-access");
   private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
 
@@ -79,7 +79,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
       Optional<KafkaSettings> admin,
       short replicas,
       ClusterStateReplica view,
-      RemovedRegions removals,
+      RegionRemovalMarkers removals,
       Clock clock) {
     this.clock = clock;
     this.own = own;
@@ -212,8 +212,10 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   }
 
   /**
-   * Returns the generation number for a region's Kafka user name, derived from the current time in seconds. A counter would not be safe: a restore would reset it, making old certificates valid again. Without Kafka admin rights the
-   * number is always 1, because an operator must create the user's ACLs in advance.
+   * Returns the generation number for a region's Kafka user name, derived from the current time in
+   * seconds. A counter would not be safe: a restore would reset it, making old certificates valid
+   * again. Without Kafka admin rights the number is always 1, because an operator must create the
+   * user's ACLs in advance.
    */
   @Override
   public int lowestGeneration() {

@@ -3,7 +3,7 @@ package io.sealift.coordinator.access;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
-import io.sealift.net.kafka.AccountProducers;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.Principals;
 import java.io.IOException;
@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps the Kafka ACLs of the accounts' producers in sync with their access keys. Kafka checks the ACLs on each request, so
- * a certificate needs no revocation list. Used by one thread at a time.
+ * Keeps the Kafka ACLs of the accounts' producers in sync with their access keys. Kafka checks the
+ * ACLs on each request, so a certificate needs no revocation list. Used by one thread at a time.
  */
 final class ProducerAclReconciler {
   /**
@@ -27,7 +27,7 @@ final class ProducerAclReconciler {
 
   private final ClusterProvisioner admin;
   private final short replicas;
-  private Optional<AccountProducers> applied = Optional.empty();
+  private Optional<AccountKafkaAccess> applied = Optional.empty();
   private Instant appliedAt = Instant.EPOCH;
 
   ProducerAclReconciler(ClusterProvisioner admin, short replicas) {
@@ -36,17 +36,18 @@ final class ProducerAclReconciler {
   }
 
   void createTopics(Set<AccountId> accounts) throws IOException, InterruptedException {
-    admin.provision(new AccountProducers(accounts, Map.of()), replicas);
+    admin.provision(new AccountKafkaAccess(accounts, Map.of()), replicas);
   }
 
   void follow(ClusterStateReplica view, Instant now) throws IOException, InterruptedException {
-    AccountProducers wanted = view.read(state -> wanted(state, now));
+    AccountKafkaAccess wanted = view.read(state -> wanted(state, now));
     boolean isDue =
         !wanted.accounts().isEmpty()
             && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
     if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
       applied = Optional.empty();
-      // Revoke the ACLs of all producers without a valid access key. This also covers keys dropped by a restore or a rebuild.
+      // Revoke the ACLs of all producers without a valid access key. This also covers keys dropped
+      // by a restore or a rebuild.
       admin.revoke(wanted::excludes);
       admin.provision(wanted, replicas);
       applied = Optional.of(wanted);
@@ -58,7 +59,7 @@ final class ProducerAclReconciler {
    * Returns the producers with an enabled, unexpired key. An unconfirmed restore needs no special
    * case, because it disables all keys.
    */
-  static AccountProducers wanted(ClusterState state, Instant now) {
+  static AccountKafkaAccess wanted(ClusterState state, Instant now) {
     Map<String, AccountId> users = new HashMap<>();
     for (AccountId account : state.accessKeys().withProducers()) {
       state.account(account).orElseThrow().accessKeys().stream()
@@ -66,6 +67,6 @@ final class ProducerAclReconciler {
           .filter(key -> now.isBefore(key.expiresAt().orElse(Instant.MAX)))
           .forEach(key -> users.put(Principals.producer(key.id()), account));
     }
-    return new AccountProducers(state.accessKeys().withProducers(), users);
+    return new AccountKafkaAccess(state.accessKeys().withProducers(), users);
   }
 }

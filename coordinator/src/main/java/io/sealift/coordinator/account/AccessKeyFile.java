@@ -29,7 +29,7 @@ public final class AccessKeyFile {
    * @throws IOException if the file is malformed, or open to other users
    */
   public static AccessKey openOrCreate(Path file, IdSource ids) throws IOException {
-    String text = CoordinatorFiles.readOrCreate(file, () -> lines(AccessKey.random(ids)));
+    String text = CoordinatorDataDirectory.readOrCreate(file, () -> lines(AccessKey.random(ids)));
     Map<String, String> values = new LinkedHashMap<>();
     for (String line : text.lines().map(String::strip).toList()) {
       int equals = line.indexOf('=');

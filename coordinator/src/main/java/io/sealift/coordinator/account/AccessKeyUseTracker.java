@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Tracks when each access key was last used, at this coordinator or at a site, and saves these times to the journal. Thread-safe.
+ * Tracks when each access key was last used, at this coordinator or at a site, and saves these
+ * times to the journal. Thread-safe.
  */
 public final class AccessKeyUseTracker {
   /**
@@ -61,7 +62,8 @@ public final class AccessKeyUseTracker {
   }
 
   /**
-   * Sends the unsaved last-use times of access keys to the engine. If that fails, the next call retries.
+   * Sends the unsaved last-use times of access keys to the engine. If that fails, the next call
+   * retries.
    */
   public void flush(ClusterStateReplica view, CommandSender sender) {
     view.visit(
@@ -77,7 +79,7 @@ public final class AccessKeyUseTracker {
       var unused =
           sender.send(
               Account.FIRST_ADMINISTRATOR,
-              new Traces().begin(),
+              new TraceParentFactory().begin(),
               new AccountCommand.RecordKeyUses(news));
     }
   }

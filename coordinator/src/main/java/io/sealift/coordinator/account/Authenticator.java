@@ -1,6 +1,6 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.account.Authentication.SignatureInfo;
+import io.sealift.coordinator.account.AuthenticationResult.SignatureInfo;
 import io.sealift.coordinator.account.CredentialLookup.Credential;
 import io.sealift.coordinator.account.CredentialLookup.Status;
 import io.sealift.coordinator.query.ClusterStateReplica;
@@ -89,7 +89,8 @@ public final class Authenticator {
    *     OUT_OF_TIME}, {@code NONCE_USED} for a replay, or {@code TOO_MANY_REQUESTS} if the nonce
    *     cache is full
    */
-  public Authentication authenticate(SignedRequest head, Set<String> alsoSigned, Instant now) {
+  public AuthenticationResult authenticate(
+      SignedRequest head, Set<String> alsoSigned, Instant now) {
     Authorization authorization;
     try {
       authorization = Acs3Signature.parse(header(head, AUTHORIZATION));
@@ -118,7 +119,7 @@ public final class Authenticator {
    * @param stringsToSign the texts that may have been signed; one match is enough
    * @throws RefusedException with the reasons of {@link #authenticate(SignedRequest, Set, Instant)}
    */
-  public Authentication authenticate(
+  public AuthenticationResult authenticate(
       SignatureInfo signed, Set<String> stringsToSign, String signature, Instant now) {
     if (!NONCE.matcher(signed.nonce()).matches()) {
       throw malformed("SignatureNonce", "must be 1 to 128 visible ASCII characters");
@@ -141,7 +142,7 @@ public final class Authenticator {
     }
   }
 
-  private Authentication judge(
+  private AuthenticationResult judge(
       Credential credential, boolean matches, SignatureInfo signed, Instant now) {
     CallerIdentity identity = credential.require(matches, AUTHORIZATION);
     if (Duration.between(signed.date(), now).abs().compareTo(WINDOW) > 0) {
@@ -149,7 +150,7 @@ public final class Authenticator {
     }
     Instant expires = signed.date().plus(WINDOW);
     return switch (nonces.use(signed.accessKeyId(), signed.nonce(), expires, now)) {
-      case FRESH -> new Authentication(identity, Optional.of(signed));
+      case FRESH -> new AuthenticationResult(identity, Optional.of(signed));
       case USED -> throw new RefusedException(RefusalReason.NONCE_USED, NONCE_HEADER);
       case FORGOTTEN -> throw outOfTime(now);
       case FULL ->
@@ -166,8 +167,8 @@ public final class Authenticator {
    * NonceLog} confirms that its nonce is new. A read-only request only publishes its nonce, and
    * does not wait.
    */
-  public CompletionStage<Authentication> checkReplay(
-      Authentication authentication, ReplayEffect effect) {
+  public CompletionStage<AuthenticationResult> checkReplay(
+      AuthenticationResult authentication, ReplayEffect effect) {
     if (authentication.signed().isEmpty()) {
       return CompletableFuture.completedFuture(authentication);
     }
@@ -206,7 +207,7 @@ public final class Authenticator {
    */
   public void authorize(CallerIdentity caller, String action, Instant now) {
     lastUses.used(caller, now);
-    Permissions.requireAction(caller, action, now);
+    AccessKeyRestrictions.requireAction(caller, action, now);
   }
 
   /**
@@ -216,7 +217,7 @@ public final class Authenticator {
    */
   public void authorize(CallerIdentity caller, Map<String, String> path) {
     if (caller.scope().isPresent()) {
-      view.visit(state -> Permissions.requireObjects(state, caller, path));
+      view.visit(state -> AccessKeyRestrictions.requireObjects(state, caller, path));
     }
   }
 
@@ -259,7 +260,7 @@ public final class Authenticator {
       throw malformed(SIGNED_HEADERS, "every one must be in the request, once");
     }
     if (dateOf(head).isEmpty()) {
-      throw malformed("x-acs-date", SignatureDate.FORM);
+      throw malformed("x-acs-date", SignatureDateParser.FORM);
     }
     if (!NONCE.matcher(header(head, NONCE_HEADER)).matches()) {
       throw malformed(NONCE_HEADER, "must be 1 to 128 visible ASCII characters");
@@ -278,7 +279,7 @@ public final class Authenticator {
   }
 
   private static Optional<Instant> dateOf(SignedRequest head) {
-    return SignatureDate.parse(header(head, "x-acs-date"));
+    return SignatureDateParser.parse(header(head, "x-acs-date"));
   }
 
   private static String header(SignedRequest head, String name) {

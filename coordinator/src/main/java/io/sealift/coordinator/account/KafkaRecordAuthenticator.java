@@ -1,7 +1,7 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.CredentialLookup.Credential;
-import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.engine.CopyRequestAuthenticator;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -10,7 +10,7 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.CancelRequest;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.PartiallyParsedRequest;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * for an engine. There is no replay check here, because a request token never creates two jobs.
  * Safe for use by many threads, if each thread passes its own state.
  */
-public final class KafkaRecordAuthenticator implements RequestAuthenticator {
+public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator {
   /** The largest accepted age of a record. */
   public static final Duration MAX_AGE = Duration.ofDays(1);
 
@@ -45,14 +45,15 @@ public final class KafkaRecordAuthenticator implements RequestAuthenticator {
   public AccountId authenticate(
       ClusterState state, Map<String, String> headers, byte[] value, Instant now)
       throws MessageFormatException {
-    String accessKeyId = required(headers, RecordSignature.ACCESS_KEY_ID);
-    String date = required(headers, RecordSignature.DATE);
-    String signature = required(headers, RecordSignature.SIGNATURE);
+    String accessKeyId = required(headers, KafkaRecordSignature.ACCESS_KEY_ID);
+    String date = required(headers, KafkaRecordSignature.DATE);
+    String signature = required(headers, KafkaRecordSignature.SIGNATURE);
     Credential credential = credentials.open(credentials.find(state, accessKeyId));
-    String expected = RecordSignature.sign(credential.secret(), topic, accessKeyId, date, value);
-    if (!RecordSignature.equal(expected, signature) || credential.identity().isEmpty()) {
+    String expected =
+        KafkaRecordSignature.sign(credential.secret(), topic, accessKeyId, date, value);
+    if (!KafkaRecordSignature.equal(expected, signature) || credential.identity().isEmpty()) {
       throw new MessageFormatException(
-          RecordSignature.SIGNATURE
+          KafkaRecordSignature.SIGNATURE
               + ": the access key is unknown or disabled, or the signature is wrong");
     }
     CallerIdentity identity = credential.identity().get();
@@ -76,13 +77,14 @@ public final class KafkaRecordAuthenticator implements RequestAuthenticator {
       throws MessageFormatException {
     try {
       String action = cancelledJob.isPresent() ? JobApi.CANCEL_JOB.toString() : "kafka:" + topic;
-      Permissions.requireAction(identity, action, now);
+      AccessKeyRestrictions.requireAction(identity, action, now);
       if (cancelledJob.isPresent() && identity.scope().isPresent()) {
-        Permissions.requireObjects(state, identity, Map.of("jobId", cancelledJob.get().value()));
+        AccessKeyRestrictions.requireObjects(
+            state, identity, Map.of("jobId", cancelledJob.get().value()));
       }
       if (!identity.mayChange()) {
         throw RefusedException.notPermitted(
-            RecordSignature.ACCESS_KEY_ID, "the account is read-only");
+            KafkaRecordSignature.ACCESS_KEY_ID, "the account is read-only");
       }
     } catch (RefusedException e) {
       throw new MessageFormatException(e.refusal().message(), e);
@@ -100,12 +102,14 @@ public final class KafkaRecordAuthenticator implements RequestAuthenticator {
 
   private static void requireInTime(String text, Instant now) throws MessageFormatException {
     Instant date =
-        SignatureDate.parse(text)
+        SignatureDateParser.parse(text)
             .orElseThrow(
-                () -> new MessageFormatException(RecordSignature.DATE + ": " + SignatureDate.FORM));
+                () ->
+                    new MessageFormatException(
+                        KafkaRecordSignature.DATE + ": " + SignatureDateParser.FORM));
     if (date.isBefore(now.minus(MAX_AGE)) || date.isAfter(now.plus(MAX_AHEAD))) {
       throw new MessageFormatException(
-          RecordSignature.DATE + ": must be within the last day by this server's clock");
+          KafkaRecordSignature.DATE + ": must be within the last day by this server's clock");
     }
   }
 }

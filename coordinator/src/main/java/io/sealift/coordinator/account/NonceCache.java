@@ -148,7 +148,8 @@ public final class NonceCache {
 
   /**
    * Records that the nonces expiring in this minute were evicted, so that requests with that expiry
-   * are refused as possible replays. Call this only for minutes that had nonces. Otherwise, after a forward clock jump is corrected, requests would be refused for the whole skipped period.
+   * are refused as possible replays. Call this only for minutes that had nonces. Otherwise, after a
+   * forward clock jump is corrected, requests would be refused for the whole skipped period.
    */
   private void forgotten(long minute) {
     forgottenMinutes.add(minute);

@@ -20,7 +20,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Seals the secrets of access keys for the journal with AES-256-GCM. All coordinators use the same key file, which supports key rotation. Safe for use by many threads.
+ * Seals the secrets of access keys for the journal with AES-256-GCM. All coordinators use the same
+ * key file, which supports key rotation. Safe for use by many threads.
  *
  * <p>The sealed form is base64 of nonce (12 B) ‖ ciphertext ‖ tag (16 B). The access key's id is
  * authenticated with it, so a sealed secret cannot be moved to another id.
@@ -47,7 +48,9 @@ public final class SecretSealer {
     return of(
         keyFile,
         List.of(
-            CoordinatorFiles.readOrCreate(keyFile, SecretSealer::newKey).strip().split("\\R", -1)));
+            CoordinatorDataDirectory.readOrCreate(keyFile, SecretSealer::newKey)
+                .strip()
+                .split("\\R", -1)));
   }
 
   /**

@@ -62,16 +62,17 @@ public final class SessionAuthenticator {
    * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code
    *     DISABLED_ACCESS_KEY} or {@code SUSPENDED_ACCESS_KEY}
    */
-  public Authentication signIn(SessionToken claimed) {
+  public AuthenticationResult signIn(SessionToken claimed) {
     Credential credential = credentials.read(view, claimed.accessKeyId());
     boolean matches = claimed.isSignedWith(credential.secret());
-    return Authentication.reusable(credential.require(matches, "accessKeyId"));
+    return AuthenticationResult.reusable(credential.require(matches, "accessKeyId"));
   }
 
   /**
    * Creates a one-time sign-in link for the caller's access key.
    *
-   * @throws RefusedException with {@code NOT_PERMITTED} if the caller used a token or session, which could otherwise be extended indefinitely
+   * @throws RefusedException with {@code NOT_PERMITTED} if the caller used a token or session,
+   *     which could otherwise be extended indefinitely
    */
   public SignInLink link(CallerIdentity caller, String linkId, Instant now) {
     Credential credential = credentials.read(view, caller.accessKeyId());
@@ -91,11 +92,12 @@ public final class SessionAuthenticator {
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the link is invalid, used or expired
    */
-  public Authentication redeem(String text, Instant now) {
+  public AuthenticationResult redeem(String text, Instant now) {
     SignInLink link = SignInLink.parse(text).orElseThrow(SessionAuthenticator::badLink);
     Credential credential = credentials.read(view, link.accessKeyId());
-    Authentication.SignatureInfo use =
-        new Authentication.SignatureInfo(link.accessKeyId(), LINK + link.linkId(), link.expires());
+    AuthenticationResult.SignatureInfo use =
+        new AuthenticationResult.SignatureInfo(
+            link.accessKeyId(), LINK + link.linkId(), link.expires());
     if (!link.isSignedWith(credential.secret())
         || credential.identity().isEmpty()
         || !now.isBefore(link.expires())
@@ -104,7 +106,7 @@ public final class SessionAuthenticator {
             != NonceCache.UseResult.FRESH) {
       throw badLink();
     }
-    return new Authentication(credential.identity().get().unsigned(), Optional.of(use));
+    return new AuthenticationResult(credential.identity().get().unsigned(), Optional.of(use));
   }
 
   private static RefusedException badLink() {
@@ -138,8 +140,8 @@ public final class SessionAuthenticator {
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
    */
-  public Authentication authenticate(SessionToken token, String pageSecret, Instant now) {
-    Authentication authentication = authenticate(token, now);
+  public AuthenticationResult authenticate(SessionToken token, String pageSecret, Instant now) {
+    AuthenticationResult authentication = authenticate(token, now);
     if (!token.hasPageSecret(credentials.read(view, token.accessKeyId()).secret(), pageSecret)) {
       throw ended();
     }
@@ -152,7 +154,7 @@ public final class SessionAuthenticator {
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
    */
-  public Authentication authenticate(SessionToken token, Instant now) {
+  public AuthenticationResult authenticate(SessionToken token, Instant now) {
     Credential credential = credentials.read(view, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());
     boolean isInTime =
@@ -162,7 +164,8 @@ public final class SessionAuthenticator {
     if (!matches || !isInTime || nonces.knows(token.accessKeyId(), END + token.sessionId())) {
       throw ended();
     }
-    return Authentication.reusable(credential.identity().orElseThrow(SessionAuthenticator::ended));
+    return AuthenticationResult.reusable(
+        credential.identity().orElseThrow(SessionAuthenticator::ended));
   }
 
   private static RefusedException ended() {

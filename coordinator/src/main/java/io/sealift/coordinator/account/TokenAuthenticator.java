@@ -59,7 +59,7 @@ public final class TokenAuthenticator {
    * @throws RefusedException with {@code UNAUTHENTICATED} if the token is invalid, expired, or
    *     valid for too long
    */
-  public Authentication authenticate(String authorization, Instant now) {
+  public AuthenticationResult authenticate(String authorization, Instant now) {
     BearerToken token = token(authorization).orElseThrow(() -> refused("the token is invalid"));
     Credential credential = credentials.read(view, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());
@@ -69,7 +69,7 @@ public final class TokenAuthenticator {
     if (!now.isBefore(token.expires()) || token.expires().isAfter(now.plus(MOST_VALIDITY))) {
       throw refused("the token has expired, or is valid for more than an hour");
     }
-    return Authentication.reusable(credential.identity().get());
+    return AuthenticationResult.reusable(credential.identity().get());
   }
 
   private static RefusedException refused(String text) {

@@ -15,12 +15,12 @@ import io.sealift.coordinator.api.rest.DownloadsResource;
 import io.sealift.coordinator.api.rest.DryRunKeyChecks;
 import io.sealift.coordinator.api.rest.HealthAndOpenApiResource;
 import io.sealift.coordinator.api.rest.HoldsResource;
+import io.sealift.coordinator.api.rest.ImageNamesResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
 import io.sealift.coordinator.api.rest.JobsResource;
 import io.sealift.coordinator.api.rest.JoinResource;
 import io.sealift.coordinator.api.rest.KeysResource;
-import io.sealift.coordinator.api.rest.NamesResource;
 import io.sealift.coordinator.api.rest.OperationsResource;
 import io.sealift.coordinator.api.rest.QuotasResource;
 import io.sealift.coordinator.api.rest.RecoveryResource;
@@ -207,7 +207,8 @@ public final class ApiServer implements AutoCloseable {
     new HoldsResource().addTo(routes);
     new JobsResource(services.operations(), allJobs, services.dryRun(), keyTrials).addTo(routes);
     new ImportsResource(offers).addTo(routes);
-    new NamesResource(new ImageNameReader(catalog, jobs, services.catalogPolicy())).addTo(routes);
+    new ImageNamesResource(new ImageNameReader(catalog, jobs, services.catalogPolicy()))
+        .addTo(routes);
     new SnapshotsResource(catalog).addTo(routes);
     new KeysResource(catalog).addTo(routes);
     new QuotasResource().addTo(routes);
@@ -275,7 +276,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Starts an additional plain HTTP listener for the API on 127.0.0.1. Does nothing if {@code port} is empty.
+   * Starts an additional plain HTTP listener for the API on 127.0.0.1. Does nothing if {@code port}
+   * is empty.
    */
   public void startOnLoopback(Optional<Integer> port) throws IOException, InterruptedException {
     hasLoopback = port.isPresent();

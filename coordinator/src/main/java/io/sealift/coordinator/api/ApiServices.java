@@ -3,9 +3,9 @@ package io.sealift.coordinator.api;
 import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.api.rest.DryRun;
-import io.sealift.coordinator.audit.CoordinatorAudit;
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.api.rest.CopyDryRunChecker;
+import io.sealift.coordinator.audit.CoordinatorAuditLogger;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.problem.CoordinatorHealth;
@@ -20,7 +20,7 @@ import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.IdSource;
 import io.sealift.operations.audit.AuditReader;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.TicketSigner;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -40,17 +40,17 @@ public record ApiServices(
     Authenticator authenticator,
     AccessKeyFactory accessKeys,
     TicketSigner tickets,
-    DryRun dryRun,
+    CopyDryRunChecker dryRun,
     CatalogPolicy catalogPolicy,
     int maxTargets,
     CompletionWaiter operations,
-    Telemetry telemetry,
-    CoordinatorAudit audits,
+    RoleMetricsRegistry telemetry,
+    CoordinatorAuditLogger audits,
     Optional<AuditReader> auditLog,
     CoordinatorHealth health,
     KafkaAccessProvisioner kafkaAccess,
     ClusterCertificates certificates,
-    ClusterBackups backups,
+    ClusterBackupService backups,
     IdSource ids,
     InstantSource clock) {
   WebhookClient webhooks() {

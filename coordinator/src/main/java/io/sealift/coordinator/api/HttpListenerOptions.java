@@ -51,7 +51,8 @@ final class HttpListenerOptions {
         .setHttp2ClearTextEnabled(false)
         .setCompressionSupported(false)
         .setDecompressionSupported(false)
-        // Disable WebSocket compression: its handlers log stack traces if a client pipelines many requests.
+        // Disable WebSocket compression: its handlers log stack traces if a client pipelines many
+        // requests.
         .setPerFrameWebSocketCompressionSupported(false)
         .setPerMessageWebSocketCompressionSupported(false)
         .setHandle100ContinueAutomatically(false);

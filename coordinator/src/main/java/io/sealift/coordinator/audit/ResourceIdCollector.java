@@ -73,9 +73,7 @@ final class ResourceIdCollector {
     }
   }
 
-  /**
-   * Records a version by its number and image ids, because image names must not be logged.
-   */
+  /** Records a version by its number and image ids, because image names must not be logged. */
   void add(int version, List<String> imageIds) {
     put(resources, "version:" + version);
     imageIds.forEach(id -> put(resources, id));

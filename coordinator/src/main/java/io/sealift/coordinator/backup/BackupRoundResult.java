@@ -88,7 +88,8 @@ record BackupRoundResult(
   }
 
   /**
-   * Returns the backup status of the head office, followed by that of each region. No status is {@code PENDING}; the caller substitutes that value during a problem's grace period.
+   * Returns the backup status of the head office, followed by that of each region. No status is
+   * {@code PENDING}; the caller substitutes that value during a problem's grace period.
    */
   List<MachineBackupJson> machines(BackupClockReadings time) {
     MachineBackupJson headOffice = headOffice(time);
@@ -144,7 +145,8 @@ record BackupRoundResult(
     if (awaitsDirectory()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
-    // An oversized backup is UNSENT even if a remote site has an older backup of the same state, because the site's copy will never be refreshed.
+    // An oversized backup is UNSENT even if a remote site has an older backup of the same state,
+    // because the site's copy will never be refreshed.
     if (excess.isPresent() && branches().findAny().isPresent()) {
       return row.in(
           BackupState.UNSENT,
@@ -162,8 +164,8 @@ record BackupRoundResult(
   }
 
   /**
-   * Whether the newest backup only needs to be sent to a remote site: the backup is not too large to send, and no copy
-   * to the user's backup directory is pending.
+   * Whether the newest backup only needs to be sent to a remote site: the backup is not too large
+   * to send, and no copy to the user's backup directory is pending.
    */
   boolean isReadyForBranches() {
     return !awaitsDirectory() && excess.isEmpty();

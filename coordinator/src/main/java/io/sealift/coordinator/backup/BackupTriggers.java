@@ -26,8 +26,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Decides which changes of the cluster state trigger a new backup of the head office. Only changes to access rights, replication rules and versions count, because a restore cannot recover them from the stores. A site cannot change
- * them at will, so it cannot force other sites to download backups.
+ * Decides which changes of the cluster state trigger a new backup of the head office. Only changes
+ * to access rights, replication rules and versions count, because a restore cannot recover them
+ * from the stores. A site cannot change them at will, so it cannot force other sites to download
+ * backups.
  */
 final class BackupTriggers {
   private BackupTriggers() {}
@@ -89,7 +91,8 @@ final class BackupTriggers {
   }
 
   /**
-   * Returns the entity without its progress-tracking fields, so that changes to those fields do not trigger a backup.
+   * Returns the entity without its progress-tracking fields, so that changes to those fields do not
+   * trigger a backup.
    */
   private static Object decided(Entity entity) {
     if (entity instanceof Version version) {

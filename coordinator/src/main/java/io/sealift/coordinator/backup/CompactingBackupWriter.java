@@ -16,7 +16,8 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes journal records to a backup, omitting superseded values of host-triggered records such as host reports and holds. Kafka compacts the journal only after an hour, so any host could
+ * Writes journal records to a backup, omitting superseded values of host-triggered records such as
+ * host reports and holds. Kafka compacts the journal only after an hour, so any host could
  * otherwise inflate the backup by repeating one request. Confined to one thread.
  */
 final class CompactingBackupWriter {
@@ -36,7 +37,10 @@ final class CompactingBackupWriter {
     this.writer = writer;
   }
 
-  /** Adds a journal record to the backup. Must be called in journal order. A null value is a tombstone. */
+  /**
+   * Adds a journal record to the backup. Must be called in journal order. A null value is a
+   * tombstone.
+   */
   void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
     // Flush at each change of generation. A record's validity depends on the generations before it,
     // so no record may move past one of another generation.

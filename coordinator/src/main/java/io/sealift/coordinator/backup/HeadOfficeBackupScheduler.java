@@ -1,6 +1,6 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.RegionStore;
@@ -68,7 +68,10 @@ final class HeadOfficeBackupScheduler {
   private String heaviest = "";
 
   HeadOfficeBackupScheduler(
-      CoordinatorFiles files, BackupSource source, ClusterStateReplica view, InstantSource steady) {
+      CoordinatorDataDirectory files,
+      BackupSource source,
+      ClusterStateReplica view,
+      InstantSource steady) {
     this.directory = new BackupDirectory(files.backupsOfHeadOffice());
     this.requestFile = files.backups().resolve("last-request");
     this.source = source;
@@ -128,7 +131,8 @@ final class HeadOfficeBackupScheduler {
               recovery.keys().current(),
               lastRequest(isForced));
       List<StoredBackup> stored = list(recovery.keys().current());
-      // If this coordinator has already saved this state, the second newest backup may also count as current.
+      // If this coordinator has already saved this state, the second newest backup may also count
+      // as current.
       // Otherwise two coordinators with different settings would take turns writing backups
       // endlessly.
       Optional<StoredBackup> last =
@@ -155,8 +159,10 @@ final class HeadOfficeBackupScheduler {
   }
 
   /**
-   * Returns the random id of the most recent manual backup request. The id is hashed into each backup's header, so that an older backup cannot satisfy a new request.
- * @param isNew whether to generate and save a new id first
+   * Returns the random id of the most recent manual backup request. The id is hashed into each
+   * backup's header, so that an older backup cannot satisfy a new request.
+   *
+   * @param isNew whether to generate and save a new id first
    */
   private byte[] lastRequest(boolean isNew) throws IOException {
     if (isNew) {

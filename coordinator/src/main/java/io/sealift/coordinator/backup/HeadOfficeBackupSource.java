@@ -1,9 +1,9 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.HeadOfficeBackupParts;
 import io.sealift.operations.backup.SealedBackup;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * their keys.
  */
 public record HeadOfficeBackupSource(
-    CoordinatorFiles files, JournalTopicClient journal, MachineFiles machine)
+    CoordinatorDataDirectory files, JournalTopicClient journal, MachineFiles machine)
     implements BackupSource {
   /**
    * The name of the backup's section with the coordinator's own files, such as {@code secrets.key}.
@@ -44,7 +44,8 @@ public record HeadOfficeBackupSource(
   public Map<String, BackupContents> parts() throws IOException {
     Map<String, byte[]> own = new HashMap<>();
     own.put(SECRETS, Files.readAllBytes(files.secrets()));
-    // Omit checkedAt, so that testing the recovery key does not trigger a new backup. A restore sets the field again.
+    // Omit checkedAt, so that testing the recovery key does not trigger a new backup. A restore
+    // sets the field again.
     PublicRecoveryKeyFile.read(files)
         .ifPresent(
             recovery ->
@@ -60,7 +61,7 @@ public record HeadOfficeBackupSource(
   @Override
   public SealedBackup.Content withJournal(Map<String, BackupContents> parts)
       throws IOException, InterruptedException {
-    Generation seen = JournalHighWaterMark.open(files.journalMark()).newest();
+    EngineGeneration seen = JournalHighWaterMark.open(files.journalMark()).newest();
     JournalTopicClient.OffsetRange extent =
         journal
             .extent()

@@ -5,7 +5,7 @@ import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.net.kafka.Topics;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,8 +25,10 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup and the {@link PostRestoreRecords} to an empty journal. It uses a single transaction, so that a failure cannot leave a partial journal that looks complete. The restore uses
- * the engine's transactional id, so no coordinator can decide meanwhile. Confined to one thread.
+ * Writes a backup and the {@link PostRestoreRecords} to an empty journal. It uses a single
+ * transaction, so that a failure cannot leave a partial journal that looks complete. The restore
+ * uses the engine's transactional id, so no coordinator can decide meanwhile. Confined to one
+ * thread.
  */
 public final class JournalRestore {
   // The longest transaction timeout that Kafka brokers allow by default.
@@ -37,7 +39,10 @@ public final class JournalRestore {
   private final PostRestoreRecords mark = new PostRestoreRecords();
   private final JournalSummary summary;
 
-  /** Opens a stream over a backup written by {@link JournalTopicClient#backUp}. A restore opens the stream several times. */
+  /**
+   * Opens a stream over a backup written by {@link JournalTopicClient#backUp}. A restore opens the
+   * stream several times.
+   */
   @FunctionalInterface
   public interface Source {
     InputStream open() throws IOException;
@@ -76,7 +81,7 @@ public final class JournalRestore {
    */
   public void writeTo(
       JournalTopicClient journal,
-      Generation seen,
+      EngineGeneration seen,
       Account.StoredAccessKey administratorKey,
       Instant now)
       throws IOException {
@@ -86,7 +91,7 @@ public final class JournalRestore {
     try (KafkaProducer<String, byte @Nullable []> producer = new KafkaProducer<>(properties)) {
       // Initialising also aborts any transaction left open by an interrupted restore.
       producer.initTransactions();
-      if (!journal.summary().generation().equals(Generation.NONE)) {
+      if (!journal.summary().generation().equals(EngineGeneration.NONE)) {
         throw new IOException(
             "another process has written to the journal: stop all coordinators, and run this"
                 + " command again");
@@ -107,7 +112,7 @@ public final class JournalRestore {
   }
 
   void copy(
-      Generation seen,
+      EngineGeneration seen,
       Account.StoredAccessKey administratorKey,
       Instant now,
       Consumer<ProducerRecord<String, byte @Nullable []>> journal)
@@ -117,7 +122,8 @@ public final class JournalRestore {
     // would refuse the journal. The current epoch second is high enough, because generations grow
     // by less than one per second.
     long highest = Math.max(summary.generation().number(), seen.number());
-    Generation generation = new Generation(Math.max(highest, now.getEpochSecond())).next();
+    EngineGeneration generation =
+        new EngineGeneration(Math.max(highest, now.getEpochSecond())).next();
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     records.put(EngineClaim.KEY, Optional.of(new EngineClaim(generation, "restore", now)));
     records.putAll(mark.records(administratorKey, now));

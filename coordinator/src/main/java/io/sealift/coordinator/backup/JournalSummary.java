@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -40,7 +40,8 @@ public final class JournalSummary {
   JournalSummary() {}
 
   /**
-   * Adds the next journal record to the summary, and passes it to the {@code valid} callback. Skips records of an outdated engine generation, as coordinators do.
+   * Adds the next journal record to the summary, and passes it to the {@code valid} callback. Skips
+   * records of an outdated engine generation, as coordinators do.
    */
   void read(
       String key,
@@ -91,14 +92,17 @@ public final class JournalSummary {
     }
   }
 
-  /** Describes a journal record that this Sealift version cannot read, or returns empty if there is none. */
+  /**
+   * Describes a journal record that this Sealift version cannot read, or returns empty if there is
+   * none.
+   */
   Optional<String> unreadable() {
     return unreadable.entrySet().stream()
         .findFirst()
         .map(first -> "record %s (%s)".formatted(first.getKey(), first.getValue()));
   }
 
-  public Generation generation() {
+  public EngineGeneration generation() {
     return gate.current();
   }
 

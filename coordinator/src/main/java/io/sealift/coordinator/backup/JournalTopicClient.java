@@ -3,13 +3,13 @@ package io.sealift.coordinator.backup;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.ClusterProvisioner;
-import io.sealift.net.kafka.FetchMonitor;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.StalledFetchDetector;
 import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.Backoff;
@@ -101,7 +101,7 @@ public record JournalTopicClient(KafkaSettings settings) {
    * @throws IOException also if the journal is empty or has lost records; the output is useless
    *     then
    */
-  public long backUp(OutputStream output, Generation mark, SecretSealer secrets)
+  public long backUp(OutputStream output, EngineGeneration mark, SecretSealer secrets)
       throws IOException {
     CompactingBackupWriter writer = new CompactingBackupWriter(new JournalBackupWriter(output));
     JournalSummary claims = new JournalSummary();
@@ -112,7 +112,8 @@ public record JournalTopicClient(KafkaSettings settings) {
             claims.read(key, value, headers, (valid, entity) -> {});
           }
         });
-    if (claims.generation().equals(Generation.NONE) || claims.generation().compareTo(mark) < 0) {
+    if (claims.generation().equals(EngineGeneration.NONE)
+        || claims.generation().compareTo(mark) < 0) {
       throw new IOException("the journal is empty or has lost records: run sealift restore FILE");
     }
     if (!claims.opensWith(secrets)) {
@@ -209,7 +210,8 @@ public record JournalTopicClient(KafkaSettings settings) {
     consumer.assign(List.of(JOURNAL));
     consumer.seek(JOURNAL, 0);
     // Compaction may remove a record one minute after a newer record with the same key was written.
-    // If reading takes that long, the newer record may lie beyond the end offset. So keep reading to the new end offset until one pass is fast enough.
+    // If reading takes that long, the newer record may lie beyond the end offset. So keep reading
+    // to the new end offset until one pass is fast enough.
     long askedAt = System.nanoTime();
     copyUntil(end(consumer), consumer, sink);
     while (System.nanoTime() - askedAt > FRESH_NANOS) {
@@ -225,7 +227,7 @@ public record JournalTopicClient(KafkaSettings settings) {
 
   private static void copyUntil(long end, KafkaConsumer<String, byte[]> consumer, Sink sink)
       throws IOException {
-    FetchMonitor fetches = new FetchMonitor();
+    StalledFetchDetector fetches = new StalledFetchDetector();
     long movedAt = System.nanoTime();
     long position = consumer.position(JOURNAL);
     while (position < end) {

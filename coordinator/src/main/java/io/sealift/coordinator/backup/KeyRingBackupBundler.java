@@ -1,6 +1,6 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
@@ -73,8 +73,8 @@ public final class KeyRingBackupBundler {
    * Extracts the key ring backups from a head office backup into the coordinator's data directory,
    * except for rings that already have a backup there.
    */
-  public static void restore(HeadOfficeBackupParts saved, CoordinatorFiles files, Instant now)
-      throws IOException {
+  public static void restore(
+      HeadOfficeBackupParts saved, CoordinatorDataDirectory files, Instant now) throws IOException {
     for (Map.Entry<String, BackupContents> part : saved.parts().entrySet()) {
       if (part.getKey().startsWith(PREFIX)) {
         RegionId region = new RegionId(part.getKey().substring(PREFIX.length()));

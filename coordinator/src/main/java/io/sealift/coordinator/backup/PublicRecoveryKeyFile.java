@@ -1,6 +1,6 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.operations.backup.BackupSigner;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
@@ -28,12 +28,13 @@ public record PublicRecoveryKeyFile(
    * Reads the file from the coordinator's data directory. Returns empty until the cluster has a
    * recovery key.
    */
-  public static Optional<PublicRecoveryKeyFile> read(CoordinatorFiles files) throws IOException {
+  public static Optional<PublicRecoveryKeyFile> read(CoordinatorDataDirectory files)
+      throws IOException {
     return StateFile.shared(files.recovery(), PublicRecoveryKeyFile.class).read();
   }
 
   /** Saves the file. A running coordinator notices the change within seconds. */
-  public void write(CoordinatorFiles files) throws IOException {
+  public void write(CoordinatorDataDirectory files) throws IOException {
     StateFile.shared(files.recovery(), PublicRecoveryKeyFile.class).update(this);
   }
 }

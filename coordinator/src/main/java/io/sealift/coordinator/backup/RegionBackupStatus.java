@@ -62,13 +62,17 @@ record RegionBackupStatus(
   }
 
   /**
-   * Whether the site has pinned this recovery key. A site encrypts its backups to the pinned key, and accepts head office backups encrypted to that key.
+   * Whether the site has pinned this recovery key. A site encrypts its backups to the pinned key,
+   * and accepts head office backups encrypted to that key.
    */
   boolean pins(PublicRecoveryKey key) {
     return report.flatMap(BackupsChecked::recoveryKey).equals(Optional.of(key.fingerprint()));
   }
 
-  /** Whether the site has pinned an unknown recovery key: neither the cluster's current key nor an earlier one. */
+  /**
+   * Whether the site has pinned an unknown recovery key: neither the cluster's current key nor an
+   * earlier one.
+   */
   boolean refuses(RecoveryKeys keys) {
     return report
         .flatMap(BackupsChecked::recoveryKey)
@@ -77,7 +81,8 @@ record RegionBackupStatus(
   }
 
   /**
-   * Returns the head office backup stored at the site, according to its last report, if that backup covers the same cluster state as {@code backup}.
+   * Returns the head office backup stored at the site, according to its last report, if that backup
+   * covers the same cluster state as {@code backup}.
    */
   Optional<AgentMessage.HeldBackup> holding(StoredBackup backup) {
     return report

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.KeyRingId;
@@ -35,7 +35,10 @@ final class SiteBackupSynchronizer {
    */
   private static final int PIECE_BYTES = 128 << 10;
 
-  /** The average bandwidth allowed for resending backups when nothing relevant has changed: 10 MB a month. */
+  /**
+   * The average bandwidth allowed for resending backups when nothing relevant has changed: 10 MB a
+   * month.
+   */
   private static final int IDLE_BYTES_PER_SECOND = 4;
 
   /**
@@ -60,7 +63,7 @@ final class SiteBackupSynchronizer {
   private Optional<PublicRecoveryKey> askedFor = Optional.empty();
   private Instant prunedAt = Instant.MIN;
 
-  SiteBackupSynchronizer(Region region, CoordinatorFiles files) {
+  SiteBackupSynchronizer(Region region, CoordinatorDataDirectory files) {
     this.region = region;
     this.reportFile =
         StateFile.shared(

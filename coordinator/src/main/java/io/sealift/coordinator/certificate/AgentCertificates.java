@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The certificates that agents have presented. Only two are kept for each region, so that a hostile region can neither exhaust memory nor flood the certificate authority with renewals. Thread-safe.
+ * The certificates that agents have presented. Only two are kept for each region, so that a hostile
+ * region can neither exhaust memory nor flood the certificate authority with renewals. Thread-safe.
  */
 final class AgentCertificates {
   private static final Duration SILENCE = AgentMessage.RESTING_REPEAT.multipliedBy(2);
@@ -40,9 +41,7 @@ final class AgentCertificates {
         : old;
   }
 
-  /**
-   * Returns the earliest-expiring agent certificate of each region, including offline regions.
-   */
+  /** Returns the earliest-expiring agent certificate of each region, including offline regions. */
   synchronized List<PresentedCertificate> earliest() {
     return List.copyOf(earliest.values());
   }

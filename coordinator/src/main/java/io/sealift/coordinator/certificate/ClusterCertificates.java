@@ -1,7 +1,7 @@
 package io.sealift.coordinator.certificate;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
+import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
@@ -42,7 +42,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Tracks the expiry of the certificates of brokers, agents and this coordinator, and renews them if this coordinator has the authority's key. Duplicate renewals by several coordinators are harmless. Thread-safe; runs a background thread.
+ * Tracks the expiry of the certificates of brokers, agents and this coordinator, and renews them if
+ * this coordinator has the authority's key. Duplicate renewals by several coordinators are
+ * harmless. Thread-safe; runs a background thread.
  */
 public final class ClusterCertificates implements AutoCloseable {
   private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
@@ -62,7 +64,7 @@ public final class ClusterCertificates implements AutoCloseable {
     void send(DirectiveMessage message) throws IOException, InterruptedException;
   }
 
-  private final Optional<AuthoritySettings> authority;
+  private final Optional<CertificateAuthoritySettings> authority;
   private final String kafka;
   private final ClusterStateReplica view;
   private final InstantSource clock;
@@ -77,7 +79,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private volatile Supplier<Optional<String>> apiFiles = Optional::empty;
 
   public ClusterCertificates(
-      Optional<AuthoritySettings> authority,
+      Optional<CertificateAuthoritySettings> authority,
       String kafka,
       ClusterStateReplica view,
       InstantSource clock) {
@@ -87,7 +89,7 @@ public final class ClusterCertificates implements AutoCloseable {
     this.clock = clock;
   }
 
-  public Optional<AuthoritySettings> authority() {
+  public Optional<CertificateAuthoritySettings> authority() {
     return authority;
   }
 
@@ -96,7 +98,7 @@ public final class ClusterCertificates implements AutoCloseable {
    *
    * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority
    */
-  public AuthoritySettings requireAuthority() {
+  public CertificateAuthoritySettings requireAuthority() {
     return authority.orElseThrow(
         () ->
             RefusedException.conflict(
@@ -171,7 +173,7 @@ public final class ClusterCertificates implements AutoCloseable {
    */
   private void startRenewals() throws IOException {
     if (authority.isPresent()) {
-      AuthoritySettings own = authority.get();
+      CertificateAuthoritySettings own = authority.get();
       CertificateAuthority unused = own.at(clock.instant()).authority();
       renewFiles(own);
       Duration check =
@@ -219,7 +221,7 @@ public final class ClusterCertificates implements AutoCloseable {
         .isPresent();
   }
 
-  void renewAgents(AuthoritySettings own, Sender sender) throws InterruptedException {
+  void renewAgents(CertificateAuthoritySettings own, Sender sender) throws InterruptedException {
     for (AgentCertificates.PresentedCertificate held : agents.takeWaiting()) {
       try {
         Optional<X509Certificate> renewed =
@@ -237,7 +239,7 @@ public final class ClusterCertificates implements AutoCloseable {
     }
   }
 
-  private void renewFiles(AuthoritySettings own) {
+  private void renewFiles(CertificateAuthoritySettings own) {
     try {
       own.at(clock.instant()).renewAll();
     } catch (IOException e) {
@@ -255,18 +257,19 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Returns the certificates in use, the earliest expiry first. For each region, only the first certificate to expire is included.
+   * Returns the certificates in use, the earliest expiry first. For each region, only the first
+   * certificate to expire is included.
    */
   public List<CertificateJson> list() {
-    return watched().stream().map(WatchedCertificate::json).toList();
+    return watched().stream().map(CertificateInUse::json).toList();
   }
 
   /**
    * Returns the certificates in use, the earliest expiry first, each with the kind of process that
    * presents it.
    */
-  public List<WatchedCertificate> watched() {
-    List<WatchedCertificate> all = new ArrayList<>();
+  public List<CertificateInUse> watched() {
+    List<CertificateInUse> all = new ArrayList<>();
     ownCertificates.forEach(
         (holder, own) -> all.add(describe(holder, holder.words(), Optional.empty(), own.get())));
     brokers
@@ -282,7 +285,7 @@ public final class ClusterCertificates implements AutoCloseable {
     }
     all.sort(
         Comparator.comparing(
-            WatchedCertificate::json,
+            CertificateInUse::json,
             Comparator.comparing(CertificateJson::expiresAt)
                 .thenComparing(CertificateJson::holder)));
     return all;
@@ -292,10 +295,11 @@ public final class ClusterCertificates implements AutoCloseable {
     return "agent %s of region %s".formatted(agent.agentId(), agent.region());
   }
 
-  private WatchedCertificate describe(
+  private CertificateInUse describe(
       Holder holder, String name, Optional<RegionId> region, X509Certificate certificate) {
     Instant now = clock.instant();
-    Optional<AuthoritySettings> renewer = authority.filter(own -> renews(own.at(now), certificate));
+    Optional<CertificateAuthoritySettings> renewer =
+        authority.filter(own -> renews(own.at(now), certificate));
     Duration warning =
         renewer
             .map(own -> own.lifetime().dividedBy(3))
@@ -311,7 +315,7 @@ public final class ClusterCertificates implements AutoCloseable {
             .filter(overdue -> overdue.compareTo(CertificateExpiry.WARNING) < 0)
             .orElse(CertificateExpiry.WARNING);
     Instant end = CertificateExpiry.of(certificate);
-    return new WatchedCertificate(
+    return new CertificateInUse(
         holder,
         new CertificateJson(
             name,

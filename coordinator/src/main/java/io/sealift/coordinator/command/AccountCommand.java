@@ -61,8 +61,10 @@ public sealed interface AccountCommand extends Command {
   record RemoveWebhook(String webhookId) implements AccountCommand {}
 
   /**
-   * Saves a webhook's delivery state after the notifier has sent events. Any events that the engine has queued in the meantime are preserved. Outcome: the webhook's id.
- * @param done the events to remove from the webhook's queue
+   * Saves a webhook's delivery state after the notifier has sent events. Any events that the engine
+   * has queued in the meantime are preserved. Outcome: the webhook's id.
+   *
+   * @param done the events to remove from the webhook's queue
    */
   record SaveWebhook(Webhook webhook, List<Webhook.Event> done) implements AccountCommand {
     public Webhook appliedTo(Webhook stored) {

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.command;
 
-import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.model.ImageId;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +70,10 @@ public sealed interface CatalogCommand extends Command {
   /** Changes the attributes of an image. Outcome: the image's id. */
   record ModifyImage(ImageChange change) implements CatalogCommand {}
 
-  /** Shares an image with the accounts in {@code add}, and stops sharing it with those in {@code remove}. Outcome: the image's id. */
+  /**
+   * Shares an image with the accounts in {@code add}, and stops sharing it with those in {@code
+   * remove}. Outcome: the image's id.
+   */
   record ShareImage(String region, String imageId, List<String> add, List<String> remove)
       implements CatalogCommand {
     public ShareImage {

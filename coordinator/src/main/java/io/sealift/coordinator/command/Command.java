@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A change that a user requests. The engine validates the user's input, and a refusal names the invalid field.
+ * A change that a user requests. The engine validates the user's input, and a refusal names the
+ * invalid field.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface Command
@@ -73,7 +74,8 @@ public sealed interface Command
    * Creates an image from uploaded disks, unless it exists. Outcome: an {@code ImportAnswer}, and
    * the job's id if there is one.
    *
-   * @param noRoom the refusal to return if the import would add data; present only while the cluster is low on space
+   * @param noRoom the refusal to return if the import would add data; present only while the
+   *     cluster is low on space
    */
   record SubmitImport(ImportRequest request, Optional<String> accessKeyId, Optional<Refusal> noRoom)
       implements Command {
@@ -133,8 +135,11 @@ public sealed interface Command
   record VerifyImage(ImageId imageId) implements Command {}
 
   /**
-   * Rebuilds the catalogue from a region's store and key ring. Only for administrators. Outcome: the operation's id.
- * @param adopt the ids of unsigned catalogue entries in the store to accept anyway, or {@code all}
+   * Rebuilds the catalogue from a region's store and key ring. Only for administrators. Outcome:
+   * the operation's id.
+   *
+   * @param adopt the ids of unsigned catalogue entries in the store to accept anyway, or {@code
+   *     all}
    */
   record RebuildRegion(String region, Effect effect, List<String> adopt) implements Command {
     public RebuildRegion {
@@ -153,7 +158,8 @@ public sealed interface Command
    * Outcome: the time of the restore.
    *
    * @param except the names of the suspended rights that stay withdrawn
-   * @param onlyRegions true to readmit only the suspended regions, and keep access keys and shares suspended
+   * @param onlyRegions true to readmit only the suspended regions, and keep access keys and shares
+   *     suspended
    */
   record ConfirmRestore(List<String> except, Optional<Boolean> onlyRegions) implements Command {
     public ConfirmRestore {
@@ -167,7 +173,8 @@ public sealed interface Command
   }
 
   /**
-   * Confirms the permanent loss of a region's key ring or, if the ring is only outdated, of its missing keys. Only for administrators. Outcome: the operation's id.
+   * Confirms the permanent loss of a region's key ring or, if the ring is only outdated, of its
+   * missing keys. Only for administrators. Outcome: the operation's id.
    */
   record AcceptKeyRing(String region, Effect effect) implements Command {}
 

@@ -18,10 +18,10 @@ public sealed interface ImageVersionCommand extends Command {
   record StopReplication(String name) implements ImageVersionCommand {}
 
   /**
-   * Changes the status of a version. Idempotent. Outcome: the version,
-   * as {@code web:7}.
+   * Changes the status of a version. Idempotent. Outcome: the version, as {@code web:7}.
    *
-   * @param force whether the latest version may be withdrawn even if there is no complete earlier version to fall back to
+   * @param force whether the latest version may be withdrawn even if there is no complete earlier
+   *     version to fall back to
    */
   record ChangeVersion(String image, VersionAction action, boolean force)
       implements ImageVersionCommand {}

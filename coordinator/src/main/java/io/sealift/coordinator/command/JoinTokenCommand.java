@@ -2,7 +2,10 @@ package io.sealift.coordinator.command;
 
 import java.util.Optional;
 
-/** The commands that create and redeem join tokens. A token is identified by its SHA-256 hash. Outcome: the token's region. */
+/**
+ * The commands that create and redeem join tokens. A token is identified by its SHA-256 hash.
+ * Outcome: the token's region.
+ */
 public sealed interface JoinTokenCommand extends Command {
   /** Records a new join token. Only for administrators. */
   record CreateJoinToken(

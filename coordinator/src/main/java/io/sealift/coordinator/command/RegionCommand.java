@@ -11,7 +11,8 @@ public sealed interface RegionCommand extends Command {
   /**
    * Adds a region, unless it exists. The region's Kafka topics must already exist.
    *
-   * @param generation the lowest generation number to assign to the region; only certificates of its current generation are valid
+   * @param generation the lowest generation number to assign to the region; only certificates of
+   *     its current generation are valid
    */
   record AddRegion(RegionId region, int generation) implements RegionCommand {}
 
@@ -27,8 +28,9 @@ public sealed interface RegionCommand extends Command {
    * treats its store and key ring as lost. Outcome: the id of the operation that lists the lost
    * data.
    *
-   * @param generation the lowest generation number to assign to the region; only certificates of its current generation are valid
- * @param force true to continue even if the only copy of an image is in the region
+   * @param generation the lowest generation number to assign to the region; only certificates of
+   *     its current generation are valid
+   * @param force true to continue even if the only copy of an image is in the region
    * @param keyRingId set if this key ring is not lost, because it will be restored from a backup
    */
   record ReplaceMachine(

@@ -7,9 +7,11 @@ import java.util.Optional;
 /** The commands that report and repair damaged snapshots. */
 public sealed interface SnapshotRepairCommand extends Command {
   /**
-   * Repairs the damaged and lost disks of an image. Outcome: the comma-separated ids of the repair jobs, one per disk.
+   * Repairs the damaged and lost disks of an image. Outcome: the comma-separated ids of the repair
+   * jobs, one per disk.
    *
-   * @param from the region to repair from; defaults to the hub, falling back to any region with a healthy copy
+   * @param from the region to repair from; defaults to the hub, falling back to any region with a
+   *     healthy copy
    */
   record RepairImage(ImageId imageId, Optional<String> from) implements SnapshotRepairCommand {}
 

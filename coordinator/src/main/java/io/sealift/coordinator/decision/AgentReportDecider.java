@@ -13,8 +13,8 @@ import io.sealift.coordinator.decision.scrub.FaultySourceDecider;
 import io.sealift.coordinator.decision.scrub.IntegrityCheckDecider;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.QuotaValidator;
-import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.CopyTask.Segment;
+import io.sealift.coordinator.state.AgentTask;
+import io.sealift.coordinator.state.AgentTask.Segment;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Restore;
@@ -75,15 +75,15 @@ record AgentReportDecider(DecisionContext context) implements Decider {
     }
   }
 
-  private TaskRetries waits() {
-    return new TaskRetries(context);
+  private TaskRetryScheduler waits() {
+    return new TaskRetryScheduler(context);
   }
 
   private IntegrityCheckDecider checks() {
     return new IntegrityCheckDecider(context);
   }
 
-  private Optional<CopyTask> task(AttemptReport report) {
+  private Optional<AgentTask> task(AttemptReport report) {
     return state().task(report.head().taskId());
   }
 
@@ -169,7 +169,7 @@ record AgentReportDecider(DecisionContext context) implements Decider {
    * If this successful task had been blocked by an outage, retries the target's other blocked tasks
    * at once.
    */
-  private void endOutage(CopyTask task) {
+  private void endOutage(AgentTask task) {
     if (task.isBlocked()) {
       state()
           .tasks()
@@ -244,7 +244,10 @@ record AgentReportDecider(DecisionContext context) implements Decider {
     task(report).ifPresent(task -> changes().remove(task.key()));
   }
 
-  /** Schedules the deletion of orphaned snapshots in an agent's inventory: those that have no manifest and are unknown to the journal. */
+  /**
+   * Schedules the deletion of orphaned snapshots in an agent's inventory: those that have no
+   * manifest and are unknown to the journal.
+   */
   private void inventory(ReportMessage.StoreInventory inventory) {
     if (!RebuildScheduler.mayDeleteUnknown(state(), inventory.region())) {
       return;
@@ -264,12 +267,12 @@ record AgentReportDecider(DecisionContext context) implements Decider {
   }
 
   private void failed(ReportMessage.AttemptFailed report) {
-    Optional<CopyTask> found = task(report).filter(t -> t.phase() == CopyTask.Phase.DISPATCHED);
+    Optional<AgentTask> found = task(report).filter(t -> t.phase() == AgentTask.Phase.DISPATCHED);
     if (found.isEmpty() || found.get().dispatch() != report.head().dispatch()) {
       changes().countFenced();
       return;
     }
-    CopyTask task = found.get();
+    AgentTask task = found.get();
     FailureCode code = report.code();
     if (code == FailureCode.AGENT_STOPPING) {
       changes().put(task.parked(engineTime()));
@@ -294,19 +297,20 @@ record AgentReportDecider(DecisionContext context) implements Decider {
 
   /**
    * Handles a failed attempt: the task is tried again after a pause, or its target fails. During an
-   * outage, copies keep waiting, however often the attempt fails. Imports and operations have a user waiting, so they tolerate only outages of a store or a key service.
+   * outage, copies keep waiting, however often the attempt fails. Imports and operations have a
+   * user waiting, so they tolerate only outages of a store or a key service.
    */
-  void attemptFailed(CopyTask task, FailureCode code, String reason) {
+  void attemptFailed(AgentTask task, FailureCode code, String reason) {
     if (code == FailureCode.NEEDS_UPGRADE && waits().holdsForUpgrade(task, reason)) {
       return;
     }
-    CopyTask failed = task.afterFailure(liveness().bytesDone(task.taskId()));
+    AgentTask failed = task.afterFailure(liveness().bytesDone(task.taskId()));
     boolean again = code.retryable() && failed.failures() < EnginePolicy.ATTEMPTS_PER_TASK;
-    if (task.work() instanceof CopyTask.Delete) {
+    if (task.work() instanceof AgentTask.Delete) {
       waits().tryLater(failed);
       return;
     }
-    if (task.work() instanceof CopyTask.Check check) {
+    if (task.work() instanceof AgentTask.Check check) {
       // Retry a stalled check only a limited number of times, so that one hanging file does not
       // block the checks of the region's other snapshots.
       if (again || (code.isOutage() && code != FailureCode.STALLED)) {
@@ -316,7 +320,7 @@ record AgentReportDecider(DecisionContext context) implements Decider {
       }
       return;
     }
-    if (task.work() instanceof CopyTask.Operate) {
+    if (task.work() instanceof AgentTask.Operate) {
       if (!waits().holdsOperation(task, code, reason)) {
         operateFailed(failed, again, reason);
       }
@@ -349,7 +353,7 @@ record AgentReportDecider(DecisionContext context) implements Decider {
     }
   }
 
-  private void operateFailed(CopyTask failed, boolean again, String reason) {
+  private void operateFailed(AgentTask failed, boolean again, String reason) {
     if (again) {
       waits().tryLater(failed);
       return;

@@ -7,12 +7,12 @@ import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.HoldDecider;
-import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
+import io.sealift.coordinator.decision.lifecycle.ImageRemover;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
 import io.sealift.coordinator.decision.version.VersionReleaseDecider;
 import io.sealift.coordinator.rules.AccountCommandValidator;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.CreateImageValidator;
 import io.sealift.coordinator.rules.DeletionValidator;
@@ -20,8 +20,8 @@ import io.sealift.coordinator.rules.ImageChangeValidator;
 import io.sealift.coordinator.rules.KeyChangeValidator;
 import io.sealift.coordinator.rules.SnapshotRequestValidator;
 import io.sealift.coordinator.rules.TagChangeValidator;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -101,10 +101,10 @@ record CatalogDecider(DecisionContext context) implements Decider {
     } else if (command instanceof AccountCommand.ChangeAccessKey change) {
       return new AccountCommandValidator(state(), caller).changeKey(change);
     } else if (command instanceof AccountCommand.AddWebhook add) {
-      new AccountResources(state(), caller).requireAdministrator();
+      new AccountScopedLookup(state(), caller).requireAdministrator();
       return new CatalogChange(add.webhook().webhookId(), List.of(add.webhook()), List.of());
     } else if (command instanceof AccountCommand.RemoveWebhook remove) {
-      new AccountResources(state(), caller).requireAdministrator();
+      new AccountScopedLookup(state(), caller).requireAdministrator();
       String key = Webhook.require(state(), remove.webhookId()).key();
       return new CatalogChange(remove.webhookId(), List.of(), List.of(key));
     } else if (command instanceof AccountCommand.SaveWebhook save) {
@@ -160,7 +160,8 @@ record CatalogDecider(DecisionContext context) implements Decider {
     VersionReleaseDecider releases =
         new VersionReleaseDecider(context, new ImageVersions(state(), image.version().nameId()));
     Version version = Version.of(state(), image.version());
-    if (ImageProfile.of(state(), image.imageId()).status() == ImageProfile.Status.DEPRECATED) {
+    if (ExtendedImageAttributes.of(state(), image.imageId()).status()
+        == ExtendedImageAttributes.Status.DEPRECATED) {
       releases.withdraw(version, false);
     } else if (change.status().isPresent()) {
       releases.release(version, false);
@@ -186,7 +187,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
 
   private String deleteImage(AccountId account, CatalogCommand.DeleteImage delete) {
     Image image = DeletionValidator.requireDeletableImage(state(), account, delete);
-    new ImageRemoval(context).delete(image, delete.snapshots());
+    new ImageRemover(context).delete(image, delete.snapshots());
     return image.imageId().value();
   }
 

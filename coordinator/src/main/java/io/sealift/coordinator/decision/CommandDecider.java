@@ -9,22 +9,22 @@ import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.command.RosStackCommand;
 import io.sealift.coordinator.command.SnapshotRepairCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.key.KeyChangePlanner;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImportDecider;
 import io.sealift.coordinator.decision.lifecycle.JobControl;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
-import io.sealift.coordinator.decision.region.KeyRingReplacement;
+import io.sealift.coordinator.decision.region.KeyRingLossDecider;
 import io.sealift.coordinator.decision.region.RegionDecider;
 import io.sealift.coordinator.decision.region.RestoreDecider;
-import io.sealift.coordinator.decision.region.StoreDecider;
+import io.sealift.coordinator.decision.region.StoreAssignmentDecider;
 import io.sealift.coordinator.decision.scrub.FaultySourceDecider;
 import io.sealift.coordinator.decision.scrub.RepairDecider;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.decision.version.VersionDecider;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRequestValidator;
 import io.sealift.coordinator.rules.ImageUsabilityValidator;
@@ -59,7 +59,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Executes or refuses a command sent by an API, and always writes the outcome to the journal. A refused command changes nothing else.
+ * Executes or refuses a command sent by an API, and always writes the outcome to the journal. A
+ * refused command changes nothing else.
  */
 record CommandDecider(DecisionContext context) implements Decider {
   void decide(CommandMessage message) {
@@ -69,7 +70,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<String> subject = Optional.empty();
     Optional<Refusal> refusal = Optional.empty();
     Optional<ImportAnswer> importAnswer = Optional.empty();
-    Changes.Savepoint before = changes().savepoint();
+    BatchChanges.Savepoint before = changes().savepoint();
     try {
       // Refuse the command if its access key was suspended after the API accepted it. Otherwise a
       // stolen key could still confirm the restore, or create a new, working key.
@@ -139,11 +140,11 @@ record CommandDecider(DecisionContext context) implements Decider {
       }
       return restoredAt;
     } else if (command instanceof Command.AcceptStore accept) {
-      return new StoreDecider(context)
+      return new StoreAssignmentDecider(context)
           .replace(
               account, RequestFieldValidator.region("region", accept.region(), state().regions()));
     } else if (command instanceof Command.AcceptKeyRing accept) {
-      return new KeyRingReplacement(context)
+      return new KeyRingLossDecider(context)
           .accept(
               account,
               RequestFieldValidator.region("region", accept.region(), state().regions()),
@@ -223,8 +224,8 @@ record CommandDecider(DecisionContext context) implements Decider {
         .check(submit.request(), submit.options());
   }
 
-  private AccountResources own(AccountId account) {
-    return new AccountResources(state(), account);
+  private AccountScopedLookup own(AccountId account) {
+    return new AccountScopedLookup(state(), account);
   }
 
   private KeyChangePlanner keys() {

@@ -3,11 +3,11 @@ package io.sealift.coordinator.decision;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.AgentRoster;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.EngineClock;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.decision.batch.EngineTime;
 import io.sealift.coordinator.decision.batch.JobEventFactory;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.decision.batch.RegionWorkQueue;
@@ -15,15 +15,15 @@ import io.sealift.coordinator.decision.batch.TaskLiveness;
 import io.sealift.coordinator.decision.key.KeyRingDecider;
 import io.sealift.coordinator.decision.region.JournalLossDetector;
 import io.sealift.coordinator.decision.region.RegionDecider;
-import io.sealift.coordinator.decision.region.StoreDecider;
+import io.sealift.coordinator.decision.region.StoreAssignmentDecider;
 import io.sealift.coordinator.decision.scrub.DamagedSnapshotCursor;
 import io.sealift.coordinator.decision.scrub.IntegrityCheckDecider;
 import io.sealift.coordinator.decision.scrub.RepairDecider;
 import io.sealift.coordinator.decision.scrub.ScrubScheduler;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.decision.version.ReplicationWorkQueue;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Operation;
@@ -54,9 +54,9 @@ import java.util.stream.Stream;
 
 /**
  * Makes all decisions of the engine. It takes an input and the time, and adds the resulting changes
- * to {@link Changes}. It also keeps some data in memory only, such as the last reports of agents.
- * That data affects only the timing of tasks and a target's reported progress, never a result.
- * Confined to the engine's thread.
+ * to {@link BatchChanges}. It also keeps some data in memory only, such as the last reports of
+ * agents. That data affects only the timing of tasks and a target's reported progress, never a
+ * result. Confined to the engine's thread.
  */
 public final class EngineDecider {
   private static final Duration ROUND_INTERVAL = Duration.ofSeconds(2);
@@ -88,11 +88,11 @@ public final class EngineDecider {
     return roster;
   }
 
-  private DecisionContext context(Changes changes, Instant now) {
+  private DecisionContext context(BatchChanges changes, Instant now) {
     return new DecisionContext(changes, policy, roster, liveness, ids, signatures, now);
   }
 
-  public void ownershipClaimed(Changes changes, Instant now) {
+  public void ownershipClaimed(BatchChanges changes, Instant now) {
     new RegionDecider(context(changes, now)).reconcile();
   }
 
@@ -103,7 +103,7 @@ public final class EngineDecider {
    * @param marked the newest journal position that this coordinator has ever seen
    */
   public void startTerm(
-      Changes changes, JournalPosition marked, String coordinatorId, Instant now) {
+      BatchChanges changes, JournalPosition marked, String coordinatorId, Instant now) {
     new JournalLossDetector(context(changes, now)).startTerm(marked, coordinatorId);
   }
 
@@ -112,15 +112,16 @@ public final class EngineDecider {
    * called before the engine accepts the agent's registration that carries the position.
    */
   public void positionShown(
-      Changes changes, RegionId region, SignedJournalPosition seen, Instant now) {
+      BatchChanges changes, RegionId region, SignedJournalPosition seen, Instant now) {
     if (new JournalLossDetector(context(changes, now)).checkPosition(region, seen)) {
-      // Reset the caches: a detected journal loss removes all tasks and pauses all replication rules.
+      // Reset the caches: a detected journal loss removes all tasks and pauses all replication
+      // rules.
       batchUndone();
     }
   }
 
-  public void command(Changes changes, CommandMessage message, Instant now) {
-    Changes.Savepoint before = changes.savepoint();
+  public void command(BatchChanges changes, CommandMessage message, Instant now) {
+    BatchChanges.Savepoint before = changes.savepoint();
     new CommandDecider(context(changes, now)).decide(message);
     if (message.command() instanceof RegionCommand) {
       // Check all replication rules again, because the set of regions may have changed.
@@ -130,10 +131,11 @@ public final class EngineDecider {
   }
 
   /**
-   * Accepts or refuses a copy request from Kafka, and emits the answer as an event. The caller must have verified the request's signature.
+   * Accepts or refuses a copy request from Kafka, and emits the answer as an event. The caller must
+   * have verified the request's signature.
    */
-  public RequestVerdict request(
-      Changes changes,
+  public KafkaRequestResult request(
+      BatchChanges changes,
       AccountId account,
       CopyRequest request,
       RefusedRequest.RecordPosition sent,
@@ -145,8 +147,8 @@ public final class EngineDecider {
    * Decides a cancel request from Kafka. The caller has verified the signature and the scope of the
    * access key.
    */
-  public RequestVerdict cancel(
-      Changes changes,
+  public KafkaRequestResult cancel(
+      BatchChanges changes,
       AccountId account,
       CancelRequest request,
       RefusedRequest.RecordPosition sent,
@@ -154,11 +156,11 @@ public final class EngineDecider {
     return new KafkaRequestDecider(context(changes, now), account, sent).cancel(request);
   }
 
-  public void refuse(Changes changes, RefusedRequest request, Instant now) {
+  public void refuse(BatchChanges changes, RefusedRequest request, Instant now) {
     changes.emit(new JobEventFactory(ids, now).refused(request));
   }
 
-  public void failCommand(Changes changes, CommandMessage message, String reason) {
+  public void failCommand(BatchChanges changes, CommandMessage message, String reason) {
     changes.put(
         new CommandOutcome(
             message.commandId(),
@@ -168,13 +170,13 @@ public final class EngineDecider {
   }
 
   /** Decides a report of an agent. Reports about work of another region are ignored. */
-  public void report(Changes changes, ReportMessage message, Instant now) {
-    Changes.Savepoint before = changes.savepoint();
+  public void report(BatchChanges changes, ReportMessage message, Instant now) {
+    BatchChanges.Savepoint before = changes.savepoint();
     decide(changes, message, now);
     new JobEventFactory(ids, now).keyRings(changes, before);
   }
 
-  private void decide(Changes changes, ReportMessage message, Instant now) {
+  private void decide(BatchChanges changes, ReportMessage message, Instant now) {
     if (message instanceof ReportMessage.AttemptsRunning running) {
       running.attempts().forEach(attempt -> running(changes, attempt));
       return;
@@ -194,7 +196,7 @@ public final class EngineDecider {
     new AgentReportDecider(context(changes, now)).decide(message);
   }
 
-  private void running(Changes changes, ReportMessage.RunningAttempt attempt) {
+  private void running(BatchChanges changes, ReportMessage.RunningAttempt attempt) {
     if (heard(changes, attempt.head())) {
       liveness.advanced(attempt.head().taskId(), attempt.bytesDone());
       liveness.uploaded(
@@ -204,7 +206,7 @@ public final class EngineDecider {
       changes
           .state()
           .task(attempt.head().taskId())
-          .filter(task -> task.hasStalled() && task.phase() == CopyTask.Phase.DISPATCHED)
+          .filter(task -> task.hasStalled() && task.phase() == AgentTask.Phase.DISPATCHED)
           .filter(task -> task.dispatch() == attempt.head().dispatch() && attempt.bytesDone() > 0)
           .ifPresent(task -> changes.put(task.withoutOutage()));
     }
@@ -214,7 +216,7 @@ public final class EngineDecider {
    * Records that an attempt is alive. Returns false if the task belongs to another region than the
    * report.
    */
-  private boolean heard(Changes changes, TaskHeader head) {
+  private boolean heard(BatchChanges changes, TaskHeader head) {
     if (isOfAnotherRegion(changes.state(), head)) {
       changes.countFenced();
       return false;
@@ -227,7 +229,7 @@ public final class EngineDecider {
   }
 
   private static boolean isOfAnotherRegion(ClusterState state, TaskHeader head) {
-    Stream<RegionId> task = state.task(head.taskId()).map(CopyTask::region).stream();
+    Stream<RegionId> task = state.task(head.taskId()).map(AgentTask::region).stream();
     Stream<RegionId> operation = state.operation(head.jobId()).map(Operation::region).stream();
     return Stream.concat(task, operation).anyMatch(region -> !region.equals(head.region()));
   }
@@ -236,22 +238,23 @@ public final class EngineDecider {
    * Whether an agent uses the store of its region. Registrations of agents with another store do
    * not count.
    */
-  public boolean acceptsStore(Changes changes, AgentMessage.AgentRegistered agent, Instant now) {
-    return new StoreDecider(context(changes, now)).accepts(agent);
+  public boolean acceptsStore(
+      BatchChanges changes, AgentMessage.AgentRegistered agent, Instant now) {
+    return new StoreAssignmentDecider(context(changes, now)).accepts(agent);
   }
 
   /**
    * Decides whether a starting agent may use its store as the region's store. The agent waits for
    * the answer before it registers.
    */
-  public void storeOffered(Changes changes, AgentMessage.StoreOffered offer, Instant now) {
-    new StoreDecider(context(changes, now)).offered(offer);
+  public void storeOffered(BatchChanges changes, AgentMessage.StoreOffered offer, Instant now) {
+    new StoreAssignmentDecider(context(changes, now)).offered(offer);
   }
 
   /**
    * Records a registration of an agent.
    *
-   * @param heardAt the {@link EngineTime} of the registration
+   * @param heardAt the {@link EngineClock} of the registration
    */
   public void agentRegistered(AgentMessage.AgentRegistered agent, Instant heardAt) {
     roster.heard(agent, heardAt);
@@ -263,8 +266,8 @@ public final class EngineDecider {
    * Retries the tasks that wait for this region's upgrade. Must be called when an unknown agent
    * registers, as happens after an upgrade of the agent or of this coordinator.
    */
-  public void agentJoined(Changes changes, RegionId region, Instant now) {
-    new TaskRetries(context(changes, now)).agentJoined(region);
+  public void agentJoined(BatchChanges changes, RegionId region, Instant now) {
+    new TaskRetryScheduler(context(changes, now)).agentJoined(region);
   }
 
   public void agentLeft(QualifiedAgentId agent) {
@@ -272,7 +275,7 @@ public final class EngineDecider {
     visits.add(agent.region());
   }
 
-  public void advance(Changes changes, Instant now) {
+  public void advance(BatchChanges changes, Instant now) {
     due(changes, now, subject -> false).forEach(decision -> decision.work().run());
   }
 
@@ -295,7 +298,7 @@ public final class EngineDecider {
    *
    * @param isSkipped tests a {@link Decision#subject}; matching decisions are omitted
    */
-  public List<Decision> due(Changes changes, Instant now, Predicate<String> isSkipped) {
+  public List<Decision> due(BatchChanges changes, Instant now, Predicate<String> isSkipped) {
     TimeoutDecider clock = new TimeoutDecider(context(changes, now));
     if (lastRound.plus(ROUND_INTERVAL).isBefore(changes.time())) {
       lastRound = changes.time();
@@ -325,7 +328,7 @@ public final class EngineDecider {
     return due;
   }
 
-  private void replicate(Changes changes, ImageNameId nameId, Instant now) {
+  private void replicate(BatchChanges changes, ImageNameId nameId, Instant now) {
 
     names.scheduleAt(
         nameId,
@@ -334,7 +337,7 @@ public final class EngineDecider {
             .map(changes.time()::plus));
   }
 
-  private void maintain(Changes changes, RegionId region, Instant now) {
+  private void maintain(BatchChanges changes, RegionId region, Instant now) {
     if (roster.agents(region, changes.time()) == 0) {
       return;
     }

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.JobControl;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
@@ -33,17 +33,17 @@ record KafkaRequestDecider(
     implements Decider {
   private static final Map<String, Object> REPEATED = Map.of("repeated", true);
 
-  RequestVerdict copy(CopyRequest request) {
+  KafkaRequestResult copy(CopyRequest request) {
     return orRefuse(
         PartiallyParsedRequest.validToken(request.requestToken()), () -> submit(request));
   }
 
-  RequestVerdict cancel(CancelRequest request) {
+  KafkaRequestResult cancel(CancelRequest request) {
     return orRefuse(request.requestToken(), () -> cancelJob(request));
   }
 
   private CopyJob submit(CopyRequest request) {
-    Changes.Savepoint before = changes().savepoint();
+    BatchChanges.Savepoint before = changes().savepoint();
     boolean isRepeated = jobs().findByToken(sender, request.requestToken(), request).isPresent();
     CopyJobId id = new CommandDecider(context).copy(sender, new Command.SubmitCopy(request));
     CopyJob job = state().job(id).orElseThrow();
@@ -81,23 +81,23 @@ record KafkaRequestDecider(
     AccountId owner = oversees ? state().job(id).map(CopyJob::account).orElse(sender) : sender;
     new JobControl(context)
         .control(
-            new AccountResources(state(), owner).requireJob(id.value()),
+            new AccountScopedLookup(state(), owner).requireJob(id.value()),
             new Command.ControlJob(id, request.region(), Command.Action.CANCEL));
     CopyJob job = state().job(id).orElseThrow();
     changes().emit(events().cancelAccepted(sender, request, job).with(sent.data()));
     return job;
   }
 
-  private RequestVerdict orRefuse(Optional<RequestToken> token, Supplier<CopyJob> decision) {
-    Changes.Savepoint before = changes().savepoint();
+  private KafkaRequestResult orRefuse(Optional<RequestToken> token, Supplier<CopyJob> decision) {
+    BatchChanges.Savepoint before = changes().savepoint();
     try {
-      return new RequestVerdict.Accepted(decision.get());
+      return new KafkaRequestResult.Accepted(decision.get());
     } catch (RefusedException e) {
       changes().undo(before);
       changes()
           .emit(
               events().refused(new RefusedRequest(sent, Optional.of(sender), token, e.refusal())));
-      return new RequestVerdict.Refused(e.refusal());
+      return new KafkaRequestResult.Refused(e.refusal());
     }
   }
 }

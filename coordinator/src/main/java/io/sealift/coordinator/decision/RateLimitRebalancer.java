@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.AgentRoster;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.RegionWorkQueue;
 import io.sealift.model.CopyJobId;
@@ -46,7 +46,7 @@ final class RateLimitRebalancer {
    * Returns the decisions that redistribute the rate limits in these regions. Each region has a
    * separate decision, so that a failure does not delay other regions.
    */
-  List<Decision> decisions(Changes changes, List<RegionId> regions) {
+  List<Decision> decisions(BatchChanges changes, List<RegionId> regions) {
     room = AT_ONCE;
     return regions.stream()
         .map(
@@ -59,7 +59,7 @@ final class RateLimitRebalancer {
    * Sends updated rate limits for the region's next rate-limited jobs, and queues the region again
    * if more jobs remain.
    */
-  private void visit(Changes changes, RegionId region) {
+  private void visit(BatchChanges changes, RegionId region) {
     if (room > 0 && isBehind(changes, region)) {
       room -= direct(changes, region, room);
     }
@@ -68,7 +68,7 @@ final class RateLimitRebalancer {
     }
   }
 
-  private boolean isBehind(Changes changes, RegionId region) {
+  private boolean isBehind(BatchChanges changes, RegionId region) {
     Pass pass = passes.getOrDefault(region, NONE);
     return pass.last().isPresent()
         || pass.moves() != roster.membershipChanges(region, changes.time());
@@ -78,7 +78,7 @@ final class RateLimitRebalancer {
    * Sends updated directives for up to {@code most} of the region's rate-limited jobs, continuing
    * after the last job handled. Returns the number of jobs.
    */
-  private int direct(Changes changes, RegionId region, int most) {
+  private int direct(BatchChanges changes, RegionId region, int most) {
     Pass pass = passes.getOrDefault(region, NONE);
     // Finish the current pass over the jobs even if agents have joined or left since it began.
     // Restarting at every change could starve the last jobs.

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.AgentRoster;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
@@ -44,7 +44,7 @@ final class RegionAbsenceDetector {
     watched.add(region);
   }
 
-  void check(Changes changes, AgentRoster roster, Instant now) {
+  void check(BatchChanges changes, AgentRoster roster, Instant now) {
     ClusterState state = changes.state();
     Instant time = changes.time();
     firstLook = firstLook == null ? time : firstLook;

@@ -198,8 +198,8 @@ record RosStackDecider(DecisionContext context) implements Decider {
 
   /**
    * Rolls back a {@link RosStack}: cancels its unfinished copies and deletes the finished ones.
-   * Images that are held, shared or being copied are kept, because they may be in use. The
-   * rollback is not repeated for them later.
+   * Images that are held, shared or being copied are kept, because they may be in use. The rollback
+   * is not repeated for them later.
    */
   private void rollBack(RosStack stack) {
     end(targets(stack));

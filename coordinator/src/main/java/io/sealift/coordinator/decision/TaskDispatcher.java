@@ -8,7 +8,7 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.HubWaitDecider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.region.RestoreDecider;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRateLimit;
@@ -145,7 +145,8 @@ final class TaskDispatcher implements Decider {
    */
   private void fillWindow(RegionId region) {
     if (room == 0) {
-      // This loop iteration has reached its task limit. Queue the region, so that the next iteration handles it before the regions that were just served.
+      // This loop iteration has reached its task limit. Queue the region, so that the next
+      // iteration handles it before the regions that were just served.
       visits.add(region);
     }
     int slots = roster().slots(region, engineTime());
@@ -185,11 +186,12 @@ final class TaskDispatcher implements Decider {
     // snapshot.
     CopyJobId id =
         new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
-    lifecycle().startTask(new TargetId(id, region), new CopyTask.Delete(some));
+    lifecycle().startTask(new TargetId(id, region), new AgentTask.Delete(some));
   }
 
   /**
-   * Dispatches queued verifications. Each one reads a whole image, so verifications may use at most half of a region's slots. The rest stay free for copies and key changes.
+   * Dispatches queued verifications. Each one reads a whole image, so verifications may use at most
+   * half of a region's slots. The rest stay free for copies and key changes.
    */
   private void startVerifications(RegionId region) {
     int most = Math.max(1, roster().slots(region, engineTime()) / 2);
@@ -216,6 +218,6 @@ final class TaskDispatcher implements Decider {
     changes()
         .putIfChanged(
             operation.withKind(new Operation.Verification(imageId, snapshots, Optional.of(now()))));
-    lifecycle().startTask(id, new CopyTask.Operate());
+    lifecycle().startTask(id, new AgentTask.Operate());
   }
 }

@@ -5,14 +5,14 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.AcceptedRequest;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -78,7 +78,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     return checks;
   }
 
-  private Decision check(CopyTask task, Consumer<CopyTask> work) {
+  private Decision check(AgentTask task, Consumer<AgentTask> work) {
     return new Decision(
         task.key(),
         () -> {
@@ -91,7 +91,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
             new AgentReportDecider(context).attemptFailed(task, FailureCode.INTERNAL, reason));
   }
 
-  private void fallenSilent(CopyTask task) {
+  private void fallenSilent(AgentTask task) {
     new AgentReportDecider(context)
         .attemptFailed(
             task,
@@ -104,7 +104,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     return since.plus(wait).isBefore(engineTime());
   }
 
-  private void again(CopyTask task) {
+  private void again(AgentTask task) {
     liveness().forget(task.taskId());
     if (exceedsRate(task)) {
       // Removing the task puts its segment back into the queue of pending segments.
@@ -115,13 +115,15 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether a segment task must be requeued because of its region's rate limit: either the bandwidth calendar forbids transfers now, or the limit has dropped so low that the task's ticket expired.
+   * Whether a segment task must be requeued because of its region's rate limit: either the
+   * bandwidth calendar forbids transfers now, or the limit has dropped so low that the task's
+   * ticket expired.
    */
-  private boolean exceedsRate(CopyTask task) {
+  private boolean exceedsRate(AgentTask task) {
     RegionRateLimit rate = RegionRateLimit.of(state(), task.region());
     boolean wasTooSlow =
         task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
-    return task.work() instanceof CopyTask.Segment
+    return task.work() instanceof AgentTask.Segment
         && (rate.isOff()
             || (wasTooSlow && !state().segmentQueue().hasRoom(rate, Integer.MAX_VALUE)));
   }
@@ -154,7 +156,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
     // The end times of jobs and operations are wall-clock times, so compare them with the wall
-    // clock, not with EngineTime.
+    // clock, not with EngineClock.
     Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
     state()
         .expiry()
@@ -167,15 +169,19 @@ record TimeoutDecider(DecisionContext context) implements Decider {
 
   private void archive(String key) {
     state().find(CopyJob.class, key).ifPresent(this::archive);
-    state().find(Operation.class, key).map(ArchivedWork::of).ifPresent(changes()::archive);
+    state()
+        .find(Operation.class, key)
+        .map(ArchivedJobOrOperation::of)
+        .ifPresent(changes()::archive);
   }
 
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
         job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
-    // Also check the age of the job's request, because a slow clock may have dated the job's end too early.
+    // Also check the age of the job's request, because a slow clock may have dated the job's end
+    // too early.
     if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
-      changes().archive(ArchivedWork.of(state(), job));
+      changes().archive(ArchivedJobOrOperation.of(state(), job));
       request.ifPresent(accepted -> changes().remove(accepted.key()));
     }
   }
@@ -184,7 +190,10 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     expired().forEach(changes()::remove);
   }
 
-  /** Whether there may be a backlog: more expired records than one call of {@link #expiries} can clean up. */
+  /**
+   * Whether there may be a backlog: more expired records than one call of {@link #expiries} can
+   * clean up.
+   */
   boolean isBehind(Predicate<String> isSkipped) {
     return expired().size() == EnginePolicy.EXPIRED_AT_ONCE
         || new RosStackDecider(context).expiries(isSkipped).size() == EnginePolicy.STACKS_AT_ONCE;

@@ -57,7 +57,8 @@ final class AgentAddressPublisher implements RecordHandler {
   private final SiteTokenBucket budget = SiteTokenBucket.ofChanges();
   private final Sender sender;
 
-  // The agents that were seen alive since listensSince. The set may be incomplete, because some registrations may not have been read yet.
+  // The agents that were seen alive since listensSince. The set may be incomplete, because some
+  // registrations may not have been read yet.
   private final Set<QualifiedAgentId> seen = new HashSet<>();
   private Optional<Instant> listensSince = Optional.empty();
   private volatile boolean hasCaughtUp;

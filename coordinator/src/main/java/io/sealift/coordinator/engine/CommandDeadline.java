@@ -11,7 +11,8 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the deadline by which the engine must decide a command. Without one, a delayed command could take effect after its sender has already reported a timeout. The deadline uses the broker's
+ * Computes the deadline by which the engine must decide a command. Without one, a delayed command
+ * could take effect after its sender has already reported a timeout. The deadline uses the broker's
  * clock, which also sets the record's timestamp, so no other clocks need to agree. Thread-safe.
  */
 final class CommandDeadline {

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.audit.CoordinatorAudit;
-import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.audit.CoordinatorAuditLogger;
+import io.sealift.coordinator.audit.RequestAuditRecorder;
 import io.sealift.coordinator.decision.EngineDecider;
-import io.sealift.coordinator.decision.RequestVerdict;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.KafkaRequestResult;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -17,7 +17,7 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.PartiallyParsedRequest;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,20 +32,22 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads users' copy and cancellation requests from Kafka. Anyone with a producer's certificate can write
- * to the topic, so only requests with the signature of an account are decided. Every request is
- * answered with an event and recorded in the audit log. Confined to the engine's thread.
+ * Reads users' copy and cancellation requests from Kafka. Anyone with a producer's certificate can
+ * write to the topic, so only requests with the signature of an account are decided. Every request
+ * is answered with an event and recorded in the audit log. Confined to the engine's thread.
  */
 final class CopyRequestReader {
 
   private final JsonMessageCodec<CopyRequest> codec = JsonMessageCodec.of(CopyRequest.class);
   private final EngineDecider decider;
-  private final RequestAuthenticator authenticator;
-  private final CoordinatorAudit audits;
+  private final CopyRequestAuthenticator authenticator;
+  private final CoordinatorAuditLogger audits;
   private final List<Runnable> audited = new ArrayList<>();
 
   CopyRequestReader(
-      EngineDecider decider, RequestAuthenticator authenticator, CoordinatorAudit audits) {
+      EngineDecider decider,
+      CopyRequestAuthenticator authenticator,
+      CoordinatorAuditLogger audits) {
     this.decider = decider;
     this.authenticator = authenticator;
     this.audits = audits;
@@ -57,14 +59,14 @@ final class CopyRequestReader {
    * @throws MessageFormatException if the record is not a signed request. The refusal has already
    *     been published.
    */
-  void decide(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+  void decide(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
-    RequestAudit audit = audit(record, changes);
+    RequestAuditRecorder audit = audit(record, changes);
     Optional<AccountId> account = Optional.empty();
     try {
       byte[] value = value(record);
       Map<String, String> headers = headers(record);
-      audit.setClaimedKey(headers.getOrDefault(RecordSignature.ACCESS_KEY_ID, ""));
+      audit.setClaimedKey(headers.getOrDefault(KafkaRecordSignature.ACCESS_KEY_ID, ""));
       AccountId signer = authenticator.authenticate(changes.state(), headers, value, now);
       account = Optional.of(signer);
       audit.setCaller(signer.value(), role(changes.state(), signer));
@@ -82,7 +84,7 @@ final class CopyRequestReader {
       if (account.isEmpty()) {
         audit.deny();
       }
-      if (e instanceof RequestAuthenticator.Denied denied) {
+      if (e instanceof CopyRequestAuthenticator.Denied denied) {
         account = Optional.of(denied.account());
       }
       Refusal refusal =
@@ -96,8 +98,9 @@ final class CopyRequestReader {
   }
 
   /** Refuses a request that could not be decided. */
-  void giveUp(ConsumerRecord<String, byte[]> record, Changes changes, String reason, Instant now) {
-    RequestAudit audit = audit(record, changes);
+  void giveUp(
+      ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
+    RequestAuditRecorder audit = audit(record, changes);
     Refusal refusal = Refusal.of(RefusalReason.INTERNAL, "", reason);
     refuse(record, changes, Optional.empty(), refusal, now);
     audited.add(() -> audit.refused(refusal));
@@ -105,7 +108,7 @@ final class CopyRequestReader {
 
   private void refuse(
       ConsumerRecord<String, byte[]> record,
-      Changes changes,
+      BatchChanges changes,
       Optional<AccountId> account,
       Refusal refusal,
       Instant now) {
@@ -119,13 +122,13 @@ final class CopyRequestReader {
 
   private static RefusedRequest.RecordPosition sent(ConsumerRecord<String, byte[]> record) {
     return new RefusedRequest.RecordPosition(
-        record.partition(), record.offset(), RecordKey.sha256(record));
+        record.partition(), record.offset(), RecordKeyDecoder.sha256(record));
   }
 
-  private RequestAudit audit(ConsumerRecord<String, byte[]> record, Changes changes) {
-    RequestAudit audit =
+  private RequestAuditRecorder audit(ConsumerRecord<String, byte[]> record, BatchChanges changes) {
+    RequestAuditRecorder audit =
         audits
-            .begin("kafka:" + record.topic(), RecordKey.place(record), Optional.empty())
+            .begin("kafka:" + record.topic(), RecordKeyDecoder.place(record), Optional.empty())
             .markAsChange();
     changes.cause().ifPresent(audit::setTrace);
     return audit;
@@ -135,11 +138,11 @@ final class CopyRequestReader {
     return state.account(account).map(known -> known.role().name()).orElse("");
   }
 
-  private void record(RequestAudit audit, RequestVerdict verdict) {
-    if (verdict instanceof RequestVerdict.Refused refused) {
+  private void record(RequestAuditRecorder audit, KafkaRequestResult verdict) {
+    if (verdict instanceof KafkaRequestResult.Refused refused) {
       audited.add(() -> audit.refused(refused.refusal()));
     } else {
-      audit.addResponse(((RequestVerdict.Accepted) verdict).job());
+      audit.addResponse(((KafkaRequestResult.Accepted) verdict).job());
       audited.add(audit::accepted);
     }
   }

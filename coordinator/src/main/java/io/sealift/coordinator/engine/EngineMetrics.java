@@ -3,8 +3,8 @@ package io.sealift.coordinator.engine;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.Changes.TargetTransition;
+import io.sealift.coordinator.decision.batch.BatchChanges;
+import io.sealift.coordinator.decision.batch.BatchChanges.TargetTransition;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.runtime.telemetry.MetricNames;
@@ -30,7 +30,7 @@ final class EngineMetrics {
   }
 
   /** Updates the metrics for a batch of changes, after the journal has stored the batch. */
-  void decided(Changes changes, Duration latency) {
+  void decided(BatchChanges changes, Duration latency) {
     journalRecords.increment(changes.records().size());
     fencedResults.increment(changes.fencedResults());
     redispatches.increment(changes.redispatchedTasks());

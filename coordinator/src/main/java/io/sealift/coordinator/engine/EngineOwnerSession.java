@@ -1,15 +1,15 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.decision.EngineDecider;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
-import io.sealift.coordinator.decision.batch.EngineTime;
-import io.sealift.coordinator.engine.JobJournal.ClaimResult;
+import io.sealift.coordinator.decision.batch.EngineClock;
+import io.sealift.coordinator.engine.Journal.ClaimResult;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.net.kafka.Topics;
 import java.time.Clock;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class EngineOwnerSession implements AutoCloseable {
   // How long a failed decision is skipped, so that it does not fail again in every step.
   private static final Duration REST = Duration.ofMinutes(1);
 
-  private final JobJournal journal;
+  private final Journal journal;
   private final EngineDecider decider;
   private final InputRecordProcessor inputs;
   private final OutboxMessageFactory effects;
@@ -55,12 +55,12 @@ final class EngineOwnerSession implements AutoCloseable {
   private final Map<String, Long> resting = new HashMap<>();
   private final Queue<CopyJobId> undirected = new ArrayDeque<>();
   private @Nullable ClaimResult claimed;
-  private @Nullable EngineTime time;
+  private @Nullable EngineClock time;
   private long advancedAtNanos;
   private long offsetsAtNanos = System.nanoTime();
 
   EngineOwnerSession(
-      JobJournal journal,
+      Journal journal,
       EngineDecider decider,
       InputRecordProcessor inputs,
       OutboxMessageFactory effects,
@@ -76,12 +76,12 @@ final class EngineOwnerSession implements AutoCloseable {
   }
 
   /** Takes over the journal. The next steps send the current directives to all agents. */
-  Generation claim(String coordinatorId) throws JournalAccessLostException {
+  EngineGeneration claim(String coordinatorId) throws JournalAccessLostException {
     ClaimResult taken = journal.claim(coordinatorId);
     claimed = taken;
     taken.lock().lock();
     try {
-      time = EngineTime.after(taken.state(), clock.instant(), System.nanoTime());
+      time = EngineClock.after(taken.state(), clock.instant(), System.nanoTime());
       direct(
           changes -> {
             decider.startTerm(changes, taken.marked(), coordinatorId, clock.instant());
@@ -97,7 +97,7 @@ final class EngineOwnerSession implements AutoCloseable {
 
   @FunctionalInterface
   private interface Work {
-    boolean on(Changes changes) throws JournalAccessLostException;
+    boolean on(BatchChanges changes) throws JournalAccessLostException;
   }
 
   /**
@@ -111,11 +111,11 @@ final class EngineOwnerSession implements AutoCloseable {
     held.lock().lock();
     try {
       Instant now = Objects.requireNonNull(time).at(System.nanoTime(), hears);
-      Changes changes = new Changes(held.state(), now);
+      BatchChanges changes = new BatchChanges(held.state(), now);
       try {
         return work.on(changes);
       } finally {
-        changes.undo(Changes.Savepoint.START);
+        changes.undo(BatchChanges.Savepoint.START);
       }
     } finally {
       held.lock().unlock();
@@ -148,7 +148,7 @@ final class EngineOwnerSession implements AutoCloseable {
     }
   }
 
-  private void direct(Consumer<Changes> first) throws JournalAccessLostException {
+  private void direct(Consumer<BatchChanges> first) throws JournalAccessLostException {
     change(
         true,
         changes -> {
@@ -196,7 +196,7 @@ final class EngineOwnerSession implements AutoCloseable {
 
   private boolean decide(ConsumerRecords<String, byte[]> records, boolean due, Batch batch)
       throws JournalAccessLostException {
-    Changes changes = batch.changes();
+    BatchChanges changes = batch.changes();
     List<CopyJobId> directed = undirected.stream().limit(MOST_DIRECTED).toList();
     directed.forEach(changes::sendDirectives);
     for (ConsumerRecord<String, byte[]> record : records) {
@@ -236,7 +236,7 @@ final class EngineOwnerSession implements AutoCloseable {
   }
 
   /** Decisions that are appended to the journal together. */
-  private record Batch(Changes changes, Instant now, long start) {}
+  private record Batch(BatchChanges changes, Instant now, long start) {}
 
   private void read(ConsumerRecord<String, byte[]> record) {
     decided.put(
@@ -244,7 +244,7 @@ final class EngineOwnerSession implements AutoCloseable {
         new OffsetAndMetadata(record.offset() + 1));
   }
 
-  private List<Decision> due(Changes changes, Instant now) {
+  private List<Decision> due(BatchChanges changes, Instant now) {
     resting.values().removeIf(since -> System.nanoTime() - since > REST.toNanos());
     return decider.due(changes, now, resting::containsKey);
   }
@@ -276,8 +276,8 @@ final class EngineOwnerSession implements AutoCloseable {
     }
   }
 
-  private void undo(Changes changes) {
-    changes.undo(Changes.Savepoint.START);
+  private void undo(BatchChanges changes) {
+    changes.undo(BatchChanges.Savepoint.START);
     inputs.undo();
     decider.batchUndone();
   }
@@ -288,8 +288,8 @@ final class EngineOwnerSession implements AutoCloseable {
    */
   // Catches every exception: a failover would not help, as the next owner would hit the same bug.
   @SuppressWarnings("checkstyle:IllegalCatch")
-  private void decide(Decision decision, Changes changes) {
-    Changes.Savepoint before = changes.savepoint();
+  private void decide(Decision decision, BatchChanges changes) {
+    BatchChanges.Savepoint before = changes.savepoint();
     try {
       decision.work().run();
     } catch (RuntimeException | StackOverflowError defect) {
@@ -299,11 +299,11 @@ final class EngineOwnerSession implements AutoCloseable {
   }
 
   @SuppressWarnings("checkstyle:IllegalCatch") // A bug must not stop the engine.
-  private void setAside(Decision decision, Changes changes, String reason, Throwable cause) {
+  private void setAside(Decision decision, BatchChanges changes, String reason, Throwable cause) {
     tell(decision, cause, "cannot be decided, set aside");
     metrics.setAside();
     resting.put(decision.subject(), System.nanoTime());
-    Changes.Savepoint before = changes.savepoint();
+    BatchChanges.Savepoint before = changes.savepoint();
     try {
       decision
           .otherwise()
@@ -319,7 +319,7 @@ final class EngineOwnerSession implements AutoCloseable {
   }
 
   private boolean append(Batch batch) throws AppendRefusedException, JournalAccessLostException {
-    Changes changes = batch.changes();
+    BatchChanges changes = batch.changes();
     boolean offsetsDue =
         !decided.isEmpty() && System.nanoTime() - offsetsAtNanos > OFFSET_INTERVAL.toNanos();
     if (changes.isEmpty() && inputs.deadLetters().isEmpty() && !offsetsDue) {
@@ -344,7 +344,7 @@ final class EngineOwnerSession implements AutoCloseable {
 
   @SuppressWarnings("checkstyle:IllegalCatch") // A bug must not stop the engine.
   private Outbox outbox(Batch batch) throws AppendRefusedException {
-    Changes changes = batch.changes();
+    BatchChanges changes = batch.changes();
     try {
       return new Outbox(
           effects.messages(changes, decider, inputs.deadLetters()),

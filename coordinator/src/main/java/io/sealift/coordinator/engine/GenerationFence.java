@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import java.util.Optional;
 
 /**
@@ -11,10 +11,10 @@ import java.util.Optional;
  * records by the same rule. Not thread-safe.
  */
 public final class GenerationFence {
-  private Generation current = Generation.NONE;
+  private EngineGeneration current = EngineGeneration.NONE;
 
   /** Whether a record is valid. A valid {@link EngineClaim} starts a new generation. */
-  public boolean accepts(Generation writer, Optional<Entity> entity) {
+  public boolean accepts(EngineGeneration writer, Optional<Entity> entity) {
     if (writer.compareTo(current) < 0) {
       return false;
     }
@@ -24,7 +24,7 @@ public final class GenerationFence {
     return true;
   }
 
-  public Generation current() {
+  public EngineGeneration current() {
     return current;
   }
 }

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * consumer group.
  *
  * <p>Kafka does not return offsets that belong to an open transaction. If Kafka has failed to end
- * that transaction (see {@link KafkaJobJournal}), the consumer would wait forever and the engine
- * would decide nothing. In this case, reading starts at the offsets committed before. The previous
+ * that transaction (see {@link KafkaJournal}), the consumer would wait forever and the engine would
+ * decide nothing. In this case, reading starts at the offsets committed before. The previous
  * owner's last decisions are then made again, without any effect. Confined to the engine's thread.
  */
 record InputOffsets(KafkaSettings settings) {
@@ -35,7 +35,8 @@ record InputOffsets(KafkaSettings settings) {
 
   /**
    * Sets the consumer to the committed offsets of all its partitions. Call this only after all
-   * earlier owners are fenced. Records polled before this call may already have been processed by an earlier owner.
+   * earlier owners are fenced. Records polled before this call may already have been processed by
+   * an earlier owner.
    *
    * @return the positions to commit with the next decision; empty if the group already has them
    */

@@ -1,16 +1,16 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RecordAgeEstimator;
 import io.sealift.net.kafka.RegionMessageDecoder;
 import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.net.kafka.Topics;
@@ -18,11 +18,11 @@ import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.RegionMessage;
+import io.sealift.protocol.message.MessageFromRegion;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.runtime.telemetry.TraceScope;
-import io.sealift.runtime.telemetry.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -66,7 +66,7 @@ final class InputRecordProcessor {
   private final EngineDecider decider;
   private final CopyRequestReader requests;
 
-  private final RecordAge age;
+  private final RecordAgeEstimator age;
   private final EngineMetrics metrics;
   private final List<ProducerRecord<String, byte[]>> deadLetters = new ArrayList<>();
   private final InstantSource brokerTime;
@@ -74,18 +74,18 @@ final class InputRecordProcessor {
   // The deadline of each command in the batch, and the commands whose deadline has passed.
   private final Map<String, Instant> deadlines = new HashMap<>();
   private final Set<String> late = new HashSet<>();
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
 
   InputRecordProcessor(
       EngineDecider decider,
-      RequestAuthenticator authenticator,
-      CoordinatorAudit audits,
+      CopyRequestAuthenticator authenticator,
+      CoordinatorAuditLogger audits,
       InstantSource clock,
       EngineMetrics metrics) {
     this.decider = decider;
     this.requests = new CopyRequestReader(decider, authenticator, audits);
     this.brokerTime = clock;
-    this.age = new RecordAge(clock);
+    this.age = new RecordAgeEstimator(clock);
     this.metrics = metrics;
   }
 
@@ -97,14 +97,15 @@ final class InputRecordProcessor {
     age.readingFrom(ends);
   }
 
-  Decision decision(ConsumerRecord<String, byte[]> record, Changes changes, Instant now) {
+  Decision decision(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now) {
     return new Decision(
-        RecordKey.place(record),
+        RecordKeyDecoder.place(record),
         () -> inItsTrace(record, changes, () -> decide(record, changes, now)),
         reason -> inItsTrace(record, changes, () -> giveUp(record, changes, reason, now)));
   }
 
-  private void inItsTrace(ConsumerRecord<String, byte[]> record, Changes changes, Runnable work) {
+  private void inItsTrace(
+      ConsumerRecord<String, byte[]> record, BatchChanges changes, Runnable work) {
     Optional<TraceParent> trace = trace(record);
     changes.causedBy(trace);
     trace.ifPresentOrElse(its -> TraceScope.run(its, work), work);
@@ -122,7 +123,7 @@ final class InputRecordProcessor {
     };
   }
 
-  private void decide(ConsumerRecord<String, byte[]> record, Changes changes, Instant now) {
+  private void decide(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now) {
     try {
       switch (record.topic()) {
         case Topics.COMMANDS -> command(record, changes, now);
@@ -134,13 +135,13 @@ final class InputRecordProcessor {
     }
   }
 
-  private void command(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+  private void command(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     if (record.value() == null) {
       return; // A command sender wrote this empty record to learn the broker's time.
     }
     Instant deadline = CommandDeadline.of(record).orElse(Instant.MAX);
-    if (late.contains(RecordKey.place(record))
+    if (late.contains(RecordKeyDecoder.place(record))
         || deadline.isBefore(Instant.ofEpochMilli(record.timestamp()))
         || age.of(record).compareTo(KafkaCommandSender.TIMEOUT) > 0) {
       // The sender has already told its client that the command was not decided, so it must not be
@@ -153,7 +154,7 @@ final class InputRecordProcessor {
           .log("command arrived too late, ignored");
       return;
     }
-    deadlines.put(RecordKey.place(record), deadline);
+    deadlines.put(RecordKeyDecoder.place(record), deadline);
     try {
       decider.command(changes, command(record), now);
     } catch (MessageFormatException e) {
@@ -167,8 +168,9 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Marks the commands whose deadline has passed, so that they are skipped when the refused batch is retried. Returns whether there are any such commands. The check uses the current estimate of the brokers' time,
-   * because their clock may have been corrected between two appends.
+   * Marks the commands whose deadline has passed, so that they are skipped when the refused batch
+   * is retried. Returns whether there are any such commands. The check uses the current estimate of
+   * the brokers' time, because their clock may have been corrected between two appends.
    */
   boolean dropLate() {
     Instant now = brokerTime.instant();
@@ -177,7 +179,7 @@ final class InputRecordProcessor {
   }
 
   private void unreadable(ConsumerRecord<String, byte[]> record, String reason) {
-    deadLetters.add(DeadLetter.of(record, reason));
+    deadLetters.add(DeadLetterFactory.of(record, reason));
     LOGGER
         .atWarn()
         .addKeyValue("topic", record.topic())
@@ -194,8 +196,8 @@ final class InputRecordProcessor {
 
   /** Refuses a record that could not be decided, and informs its sender. */
   private void giveUp(
-      ConsumerRecord<String, byte[]> record, Changes changes, String reason, Instant now) {
-    deadLetters.add(DeadLetter.of(record, reason));
+      ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
+    deadLetters.add(DeadLetterFactory.of(record, reason));
     if (record.topic().equals(Topics.COPY_REQUESTS)) {
       requests.giveUp(record, changes, reason, now);
     } else if (record.topic().equals(Topics.COMMANDS)) {
@@ -222,7 +224,7 @@ final class InputRecordProcessor {
    * arrives.
    */
   @SuppressWarnings("checkstyle:IllegalCatch") // Rate-limits exceptions caused by a site.
-  private void site(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+  private void site(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     if (!records.admits(record)) {
       metrics.setAside();
@@ -233,7 +235,7 @@ final class InputRecordProcessor {
         .isPresent()) {
       return;
     }
-    Changes.Savepoint before = changes.savepoint();
+    BatchChanges.Savepoint before = changes.savepoint();
     try {
       fromSite(record, changes, now);
     } catch (MessageFormatException | RuntimeException e) {
@@ -245,7 +247,7 @@ final class InputRecordProcessor {
     }
   }
 
-  private void fromSite(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+  private void fromSite(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     try {
       if (record.topic().startsWith(Topics.ALL_AGENTS)) {
@@ -259,7 +261,7 @@ final class InputRecordProcessor {
     }
   }
 
-  private void report(ReportMessage message, Changes changes, Instant now) {
+  private void report(ReportMessage message, BatchChanges changes, Instant now) {
     if (advancesWork(message, changes.state())) {
       decider.report(changes, message, now);
     } else {
@@ -282,7 +284,7 @@ final class InputRecordProcessor {
         || message instanceof ReportMessage.AttemptsRunning;
   }
 
-  private void agent(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+  private void agent(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     if (record.value() == null) {
       decider.agentLeft(RegionMessageDecoder.agent(record));
@@ -323,8 +325,8 @@ final class InputRecordProcessor {
    * Decides an unsolicited message if its region's token bucket is not empty, and charges the
    * bucket for the bytes that the decision writes to the journal.
    */
-  private void unasked(RegionMessage message, Changes changes, Runnable decision) {
-    Changes.Savepoint before = changes.savepoint();
+  private void unasked(MessageFromRegion message, BatchChanges changes, Runnable decision) {
+    BatchChanges.Savepoint before = changes.savepoint();
     if (pays(message, 0, changes)) {
       decision.run();
       long bytes =
@@ -335,7 +337,7 @@ final class InputRecordProcessor {
 
   // Takes bytes from the region's token bucket for this message type. Each type has a separate
   // bucket, so that large store listings cannot block an agent's startup messages.
-  private boolean pays(RegionMessage message, long bytes, Changes changes) {
+  private boolean pays(MessageFromRegion message, long bytes, BatchChanges changes) {
     String spender = StrictJson.nameOf(message.getClass()) + " of " + message.region();
     return unasked.take(spender, bytes, changes.time().toEpochMilli());
   }

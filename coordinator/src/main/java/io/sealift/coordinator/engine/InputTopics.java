@@ -44,7 +44,7 @@ final class InputTopics {
   }
 
   /** Returns the properties of the engine's consumer. */
-  Map<String, Object> consumer(KafkaSettings settings, JobEngine.Member member) {
+  Map<String, Object> consumer(KafkaSettings settings, DecisionEngine.Member member) {
     Map<String, Object> properties = settings.consumer(Topics.ENGINE_GROUP);
     properties.put(
         ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, OneOwnerAssignor.class.getName());
@@ -59,7 +59,7 @@ final class InputTopics {
     // Keep fetches small, so that a region's backlog cannot delay commands for long: the consumer
     // returns all fetched records of one topic before those of the next.
     properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 64 << 10);
-    properties.putAll(RecordKey.CONSUMER_PROPERTIES);
+    properties.putAll(RecordKeyDecoder.CONSUMER_PROPERTIES);
     return properties;
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.runtime.telemetry.TraceScope;
@@ -20,7 +20,7 @@ final class JobEventLogger {
   private JobEventLogger() {}
 
   /** Logs each event of a batch except progress, after the journal has stored the batch. */
-  static void write(Changes changes) {
+  static void write(BatchChanges changes) {
     for (JobEventMessage event : changes.events()) {
       if (event.type().equals(JobEventMessage.PROGRESS)) {
         continue;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
@@ -66,23 +66,23 @@ public final class JournalCodec {
     }
   }
 
-  public static byte[] encode(Generation generation) {
+  public static byte[] encode(EngineGeneration generation) {
     return text(generation).getBytes(StandardCharsets.US_ASCII);
   }
 
-  static String text(Generation generation) {
+  static String text(EngineGeneration generation) {
     return DataFormat.CURRENT + ":" + generation.number();
   }
 
   /** Parses the output of {@link #text}. Returns empty if the text is not a valid generation. */
-  static Optional<Generation> parse(String subject, String text)
+  static Optional<EngineGeneration> parse(String subject, String text)
       throws DataFormat.OtherFormatException {
     Matcher parts = GENERATION.matcher(text);
     if (!parts.matches()) {
       return Optional.empty();
     }
     DataFormat.require(subject, Integer.parseInt(parts.group(1)));
-    return Optional.of(new Generation(Long.parseLong(parts.group(2))));
+    return Optional.of(new EngineGeneration(Long.parseLong(parts.group(2))));
   }
 
   /**
@@ -92,7 +92,7 @@ public final class JournalCodec {
    *     reader takes it for a damaged record
    * @throws MessageFormatException if the header is absent or malformed
    */
-  public static Generation generation(Headers headers) throws MessageFormatException {
+  public static EngineGeneration generation(Headers headers) throws MessageFormatException {
     @Nullable Header header = headers.lastHeader(GENERATION_HEADER);
     if (header == null) {
       throw new MessageFormatException("generation: header is absent");

@@ -5,7 +5,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.protocol.message.MessageFormatException;
@@ -33,8 +33,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the journal, and applies each record to two copies of the cluster state: the {@link ClusterStateReplica} that serves queries, and the state that the engine decides on. So this coordinator can
- * take over the engine at any time, without reading the journal again.
+ * Follows the journal, and applies each record to two copies of the cluster state: the {@link
+ * ClusterStateReplica} that serves queries, and the state that the engine decides on. So this
+ * coordinator can take over the engine at any time, without reading the journal again.
  *
  * <p>The reader's thread updates both. The engine's thread holds the {@link #lock} while it changes
  * the state, until the journal has stored the changes or the engine has undone them.
@@ -60,7 +61,10 @@ public final class JournalFollower implements RecordHandler {
   private final AtomicLong regionChanges = new AtomicLong();
   private final AtomicLong catalogChanges = new AtomicLong();
 
-  /** A cache of the records written by the local engine, by offset. Each is kept until it is read back from Kafka. */
+  /**
+   * A cache of the records written by the local engine, by offset. Each is kept until it is read
+   * back from Kafka.
+   */
   private final Map<Long, Change> appended = new ConcurrentHashMap<>();
 
   // The reader's thread owns these fields. The engine reads them only while the reader has no
@@ -69,7 +73,10 @@ public final class JournalFollower implements RecordHandler {
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
 
-  /** The error messages, by entity key, for records from a newer Sealift release that cannot be decoded at all. */
+  /**
+   * The error messages, by entity key, for records from a newer Sealift release that cannot be
+   * decoded at all.
+   */
   private final Map<String, String> hidden = new HashMap<>();
 
   /** The records of a partly read transaction, held back from the {@link ClusterStateReplica}. */
@@ -78,10 +85,16 @@ public final class JournalFollower implements RecordHandler {
   /** The offset after the last record that was read. */
   private long next;
 
-  /** The entity keys not yet seen in the current replay of the journal, or null if no replay is running. */
+  /**
+   * The entity keys not yet seen in the current replay of the journal, or null if no replay is
+   * running.
+   */
   private volatile @Nullable Set<String> unconfirmed;
 
-  /** A decoded journal record. The engine's state and the {@link ClusterStateReplica} share its key and entity objects. */
+  /**
+   * A decoded journal record. The engine's state and the {@link ClusterStateReplica} share its key
+   * and entity objects.
+   */
   private record Change(String key, Optional<Entity> entity) {
     @Nullable Entity value() {
       return entity.orElse(null);
@@ -109,7 +122,8 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Applies a function to the cluster state, and blocks the engine while the function runs. If this coordinator owns the engine, the function never sees a partial transaction.
+   * Applies a function to the cluster state, and blocks the engine while the function runs. If this
+   * coordinator owns the engine, the function never sees a partial transaction.
    */
   public <T> T read(Function<ClusterState, T> question) {
     lock.lock();
@@ -120,7 +134,10 @@ public final class JournalFollower implements RecordHandler {
     }
   }
 
-  /** Returns the regions read from the journal so far, plus the configured regions in {@code known}, which the engine's next owner will add to the journal. */
+  /**
+   * Returns the regions read from the journal so far, plus the configured regions in {@code known},
+   * which the engine's next owner will add to the journal.
+   */
   public Set<RegionId> regionsWith(List<Region> known) {
     Set<RegionId> regions = new TreeSet<>();
     view.visit(
@@ -248,7 +265,7 @@ public final class JournalFollower implements RecordHandler {
     }
     try {
       // Read the header before the value, because it names the data format.
-      Generation writer = JournalCodec.generation(record.headers());
+      EngineGeneration writer = JournalCodec.generation(record.headers());
       Change change = change(record);
       boolean valid = isValid(change, writer);
       if (valid) {
@@ -272,7 +289,7 @@ public final class JournalFollower implements RecordHandler {
     }
   }
 
-  private boolean isValid(Change change, Generation writer) {
+  private boolean isValid(Change change, EngineGeneration writer) {
     boolean valid = gate.accepts(writer, change.entity());
     if (valid) {
       ignored.remove(change.key());
@@ -349,11 +366,14 @@ public final class JournalFollower implements RecordHandler {
     return state;
   }
 
-  Generation generation() {
+  EngineGeneration generation() {
     return gate.current();
   }
 
-  /** Returns the entity keys whose last journal record was ignored because it came from a former owner of the engine. */
+  /**
+   * Returns the entity keys whose last journal record was ignored because it came from a former
+   * owner of the engine.
+   */
   Set<String> ignored() {
     return ignored;
   }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.runtime.file.AtomicFile;
@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 public final class JournalHighWaterMark {
   private static final Logger LOGGER = LoggerFactory.getLogger(JournalHighWaterMark.class);
   private final Path file;
-  private Generation newest;
+  private EngineGeneration newest;
   private JournalPosition position;
 
-  private JournalHighWaterMark(Path file, Generation newest, JournalPosition position) {
+  private JournalHighWaterMark(Path file, EngineGeneration newest, JournalPosition position) {
     this.file = file;
     this.newest = newest;
     this.position = position;
@@ -40,10 +40,11 @@ public final class JournalHighWaterMark {
    */
   public static JournalHighWaterMark open(Path file) throws IOException {
     if (!Files.exists(file)) {
-      return new JournalHighWaterMark(file, Generation.NONE, JournalPosition.START);
+      return new JournalHighWaterMark(file, EngineGeneration.NONE, JournalPosition.START);
     }
     String[] lines = Files.readString(file, StandardCharsets.ISO_8859_1).strip().split("\n", 2);
-    Optional<Generation> seen = JournalCodec.parse("the cluster in " + file.getParent(), lines[0]);
+    Optional<EngineGeneration> seen =
+        JournalCodec.parse("the cluster in " + file.getParent(), lines[0]);
     Optional<JournalPosition> position =
         lines.length == 1 ? Optional.of(JournalPosition.START) : JournalPosition.parse(lines[1]);
     if (seen.isEmpty() || position.isEmpty()) {
@@ -54,11 +55,11 @@ public final class JournalHighWaterMark {
     return new JournalHighWaterMark(file, seen.get(), position.get());
   }
 
-  public synchronized Generation newest() {
+  public synchronized EngineGeneration newest() {
     return newest;
   }
 
-  public synchronized void recordGeneration(Generation generation) {
+  public synchronized void recordGeneration(EngineGeneration generation) {
     if (generation.compareTo(newest) <= 0) {
       return;
     }
@@ -86,7 +87,8 @@ public final class JournalHighWaterMark {
     try {
       AtomicFile.writePrivate(file, JournalCodec.text(newest) + "\n" + second);
     } catch (IOException e) {
-      // Only warn, because the journal is intact. The only risk is that, after a restart, this coordinator cannot detect lost journal records.
+      // Only warn, because the journal is intact. The only risk is that, after a restart, this
+      // coordinator cannot detect lost journal records.
       LOGGER
           .atWarn()
           .addKeyValue("file", file)
@@ -99,7 +101,7 @@ public final class JournalHighWaterMark {
    * Returns an error message with advice if the journal ends at an older generation ({@code found})
    * than this coordinator has seen, and so has lost records.
    */
-  public synchronized Optional<String> problem(Generation found) {
+  public synchronized Optional<String> problem(EngineGeneration found) {
     return found.compareTo(newest) >= 0
         ? Optional.empty()
         : Optional.of(

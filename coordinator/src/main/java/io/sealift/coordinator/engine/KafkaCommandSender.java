@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.ClockStepSafeClient;
+import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
@@ -32,7 +32,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands over Kafka, and waits until their outcomes appear in this coordinator's replica of the cluster state.
+ * Sends commands over Kafka, and waits until their outcomes appear in this coordinator's replica of
+ * the cluster state.
  */
 public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   /** How long the sender waits for an outcome. The engine ignores older commands. */
@@ -48,7 +49,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
   private final Map<String, CompletableFuture<CommandOutcome>> waiting = new ConcurrentHashMap<>();
   private final CommandDeadline deadline = new CommandDeadline();
-  private final ClockStepSafeClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final ClockJumpSafeKafkaClient<KafkaProducer<String, byte @Nullable []>> producer;
   // The producer blocks while it has no metadata, so it must not run on an event loop.
   private final ExecutorService sending =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "command-sender"));
@@ -60,7 +61,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, HANDOVER.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
-    this.producer = ClockStepSafeClient.producer(properties);
+    this.producer = ClockJumpSafeKafkaClient.producer(properties);
     this.ids = ids;
   }
 
@@ -119,7 +120,10 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     }
   }
 
-  /** Writes an empty record to learn the broker's time from its timestamp, unless that time is already known. */
+  /**
+   * Writes an empty record to learn the broker's time from its timestamp, unless that time is
+   * already known.
+   */
   private void askForTime(long since) throws InterruptedException {
     Duration left = HANDOVER.minus(waited(since));
     if (left.isNegative()) {

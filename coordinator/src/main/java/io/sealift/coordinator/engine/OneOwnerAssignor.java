@@ -12,8 +12,10 @@ import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Assigns all inputs of the engine to one coordinator. The owner of the engine keeps them as long as it stays in the consumer group, and keeps reading while other coordinators join or leave. Without an owner, the first
- * coordinator in the alphabet gets them. Kafka's client creates this object.
+ * Assigns all inputs of the engine to one coordinator. The owner of the engine keeps them as long
+ * as it stays in the consumer group, and keeps reading while other coordinators join or leave.
+ * Without an owner, the first coordinator in the alphabet gets them. Kafka's client creates this
+ * object.
  */
 public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
   // If two members claim to be the owner, the one with the later assignment wins.

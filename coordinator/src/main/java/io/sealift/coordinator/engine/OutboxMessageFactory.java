@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.AgentRoster;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
@@ -10,7 +10,7 @@ import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionRateLimit;
@@ -18,7 +18,7 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SuspendedRight;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
@@ -51,7 +51,8 @@ public final class OutboxMessageFactory {
   private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
   private final JsonMessageCodec<DirectiveMessage> controls =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final JsonMessageCodec<ArchivedWork> archive = JsonMessageCodec.of(ArchivedWork.class);
+  private final JsonMessageCodec<ArchivedJobOrOperation> archive =
+      JsonMessageCodec.of(ArchivedJobOrOperation.class);
   private final TicketSigner tickets;
   private final TextSigner entries;
   private final Administrator administrator;
@@ -73,7 +74,8 @@ public final class OutboxMessageFactory {
     AccountId accountId();
 
     /**
-     * Returns the administrator's account, creating the account or adding its access key if either is missing.
+     * Returns the administrator's account, creating the account or adding its access key if either
+     * is missing.
      */
     Account account(Optional<Account> existing);
 
@@ -85,11 +87,11 @@ public final class OutboxMessageFactory {
    * Gives the administrator a new access key if the batch has detected lost journal records. The
    * old key cannot be trusted, because one of the lost records may have disabled it.
    */
-  void afterLoss(Changes changes) {
+  void afterLoss(BatchChanges changes) {
     Optional<String> loss = Restore.unconfirmedLoss(changes.state());
     Optional<Instant> at = Restore.of(changes.state()).map(Restore::at);
     if (loss.isPresent()
-        && changes.before(Changes.Savepoint.START, Restore.class).values().stream()
+        && changes.before(BatchChanges.Savepoint.START, Restore.class).values().stream()
             .anyMatch(before -> !before.map(Restore::at).equals(at))) {
       LOGGER
           .atError()
@@ -106,17 +108,18 @@ public final class OutboxMessageFactory {
    * Creates the administrator's account, or updates its access key, when this coordinator takes
    * over the engine.
    */
-  void atClaim(Changes changes) {
+  void atClaim(BatchChanges changes) {
     String key = Account.KIND + administrator.accountId();
     changes.putIfChanged(administrator.account(changes.state().find(Account.class, key)));
   }
 
   /**
-   * Returns the messages that a new owner of the engine sends to agents at once: each region's keys and store.
-   * The jobs' directives follow in later batches, because there may be very many jobs.
+   * Returns the messages that a new owner of the engine sends to agents at once: each region's keys
+   * and store. The jobs' directives follow in later batches, because there may be very many jobs.
    */
-  List<ProducerRecord<String, byte[]>> messagesAtClaim(Changes changes) {
-    // Send the store confirmations last: an agent starts work as soon as its store is confirmed, and needs the key directives before that.
+  List<ProducerRecord<String, byte[]>> messagesAtClaim(BatchChanges changes) {
+    // Send the store confirmations last: an agent starts work as soon as its store is confirmed,
+    // and needs the key directives before that.
     return Stream.of(
             suspended(changes.state()),
             removedKeys(changes),
@@ -130,7 +133,7 @@ public final class OutboxMessageFactory {
         .toList();
   }
 
-  private static Stream<ProducerRecord<String, byte[]>> removedKeys(Changes changes) {
+  private static Stream<ProducerRecord<String, byte[]>> removedKeys(BatchChanges changes) {
     return KeyDirectiveFactory.removed(changes).map(OutboxMessageFactory::tombstone);
   }
 
@@ -166,7 +169,7 @@ public final class OutboxMessageFactory {
   private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {
     return SuspendedRight.all(state).stream()
         .filter(SuspendedRight.AccessKey.class::isInstance)
-        .map(key -> told(AccessRight.accessKey(key.name()), Changes.RightStatus.WITHDRAWN));
+        .map(key -> told(AccessRight.accessKey(key.name()), BatchChanges.RightStatus.WITHDRAWN));
   }
 
   /**
@@ -174,7 +177,9 @@ public final class OutboxMessageFactory {
    * directives, accepted stores, withdrawn rights, events, and records of the archive.
    */
   List<ProducerRecord<String, byte[]>> messages(
-      Changes changes, EngineDecider decider, List<ProducerRecord<String, byte[]>> deadLetters) {
+      BatchChanges changes,
+      EngineDecider decider,
+      List<ProducerRecord<String, byte[]>> deadLetters) {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(deadLetters);
     for (CopyJobId over : JobDirectiveFactory.expired(changes)) {
       messages.add(tombstone(over.value()));
@@ -199,20 +204,21 @@ public final class OutboxMessageFactory {
         .forEach(messages::add);
     changes.rights().forEach((right, status) -> messages.add(told(right, status)));
     messages.addAll(events.records(changes));
-    for (ArchivedWork work : changes.archived()) {
+    for (ArchivedJobOrOperation work : changes.archived()) {
       messages.add(new ProducerRecord<>(Topics.ARCHIVE, work.key(), archive.encode(work)));
     }
     return messages;
   }
 
   /**
-   * Returns the decision that emits progress events. Progress events are written in the same transactions as other events, so they never arrive after a target's final event.
+   * Returns the decision that emits progress events. Progress events are written in the same
+   * transactions as other events, so they never arrive after a target's final event.
    */
-  Decision progress(Changes changes, Instant now) {
+  Decision progress(BatchChanges changes, Instant now) {
     return Decision.repeated("progress events", () -> events.addProgress(changes, now));
   }
 
-  List<ProducerRecord<String, byte[]>> tasks(Changes changes) {
+  List<ProducerRecord<String, byte[]>> tasks(BatchChanges changes) {
     TaskTicketIssuer fresh =
         new TaskTicketIssuer(tickets::sign, tickets.now(), EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory writer = new TaskMessageFactory(changes.state(), fresh, entries);
@@ -223,7 +229,7 @@ public final class OutboxMessageFactory {
   }
 
   private ProducerRecord<String, byte[]> record(
-      ClusterState state, CopyTask task, TaskMessage message) {
+      ClusterState state, AgentTask task, TaskMessage message) {
     ProducerRecord<String, byte[]> record =
         new ProducerRecord<>(
             Topics.copyTasks(task.region()), task.taskId().value(), tasks.encode(message));
@@ -234,7 +240,7 @@ public final class OutboxMessageFactory {
 
   private void addDirectives(
       List<ProducerRecord<String, byte[]>> messages,
-      Changes changes,
+      BatchChanges changes,
       Collection<CopyJobId> jobs,
       AgentRoster roster) {
     for (CopyJobId jobId : jobs) {
@@ -243,9 +249,9 @@ public final class OutboxMessageFactory {
     }
   }
 
-  private ProducerRecord<String, byte[]> told(AccessRight right, Changes.RightStatus status) {
+  private ProducerRecord<String, byte[]> told(AccessRight right, BatchChanges.RightStatus status) {
     RightWithdrawn withdrawn = new RightWithdrawn(right);
-    return status == Changes.RightStatus.WITHDRAWN
+    return status == BatchChanges.RightStatus.WITHDRAWN
         ? control(withdrawn)
         : tombstone(withdrawn.key());
   }

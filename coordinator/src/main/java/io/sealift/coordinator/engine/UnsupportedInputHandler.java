@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
@@ -32,7 +32,7 @@ final class UnsupportedInputHandler {
 
   private UnsupportedInputHandler() {}
 
-  static void refuseCommand(byte[] value, MessageFormatException problem, Changes changes)
+  static void refuseCommand(byte[] value, MessageFormatException problem, BatchChanges changes)
       throws MessageFormatException {
     String reason = "for this request, the coordinator that decides " + needs(problem);
     changes.put(

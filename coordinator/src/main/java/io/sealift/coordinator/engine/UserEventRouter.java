@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -25,7 +25,7 @@ public final class UserEventRouter {
     TargetProgress of(ClusterState state, TargetCopy target, Instant now);
   }
 
-  private final ProgressEvents progress;
+  private final ProgressEventEmitter progress;
   private final boolean hasAccountTopics;
 
   /**
@@ -34,15 +34,15 @@ public final class UserEventRouter {
    * @param hasAccountTopics whether an event also goes to its account's own topic
    */
   public UserEventRouter(ProgressSource source, IdSource ids, boolean hasAccountTopics) {
-    this.progress = new ProgressEvents(source, ids);
+    this.progress = new ProgressEventEmitter(source, ids);
     this.hasAccountTopics = hasAccountTopics;
   }
 
-  void addProgress(Changes changes, Instant now) {
+  void addProgress(BatchChanges changes, Instant now) {
     progress.addTo(changes, now);
   }
 
-  List<ProducerRecord<String, byte[]>> records(Changes changes) {
+  List<ProducerRecord<String, byte[]>> records(BatchChanges changes) {
     Set<AccountId> readers =
         hasAccountTopics ? changes.state().accessKeys().withProducers() : Set.of();
     List<ProducerRecord<String, byte[]>> records = new ArrayList<>();

@@ -10,7 +10,8 @@
  * commits a batch's records, events, directives and input offsets, as in the transactional outbox
  * pattern. Tasks are sent after the commit, at least once.
  *
- * <p>Start with {@link JobEngine} for the thread, and {@link EngineOwnerSession} for one batch.
+ * <p>Start with {@link DecisionEngine} for the thread, and {@link EngineOwnerSession} for one
+ * batch.
  */
 @NullMarked
 package io.sealift.coordinator.engine;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.http;
 
-import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Lets an administrator act for another account: the one in the parameter {@code account}, or else
- * the owner of the object in the path. {@link Permissions#allowsImpersonation} defines the actions for which this is allowed.
+ * the owner of the object in the path. {@link AccessKeyRestrictions#allowsImpersonation} defines
+ * the actions for which this is allowed.
  */
 final class Impersonation {
   static final String PARAMETER = "account";
@@ -27,7 +28,7 @@ final class Impersonation {
    * as the caller.
    */
   static RestCall forOwner(RestCall call, Optional<String> named) {
-    if (!Permissions.allowsImpersonation(call.audit().action())) {
+    if (!AccessKeyRestrictions.allowsImpersonation(call.audit().action())) {
       return call;
     }
     Optional<AccountId> owner = named.map(Impersonation::account);
@@ -43,7 +44,9 @@ final class Impersonation {
   }
 
   /**
-   * Refuses to delete another account's image unless the request names that account. This guards against a script that deletes every listed image, because an administrator's list includes other accounts' images.
+   * Refuses to delete another account's image unless the request names that account. This guards
+   * against a script that deletes every listed image, because an administrator's list includes
+   * other accounts' images.
    */
   private static void refuseDeletion(RestCall call, AccountId owner) {
     if (call.audit().action().equals(ImageApi.DELETE_IMAGE.toString())) {
@@ -67,7 +70,8 @@ final class Impersonation {
     boolean isLook = call.audit().action().startsWith("GET");
     return state
         .image(path.getOrDefault("imageId", ""))
-        // An administrator reads an image that is shared with them as an ordinary recipient, not as its owner, and so can still export the image.
+        // An administrator reads an image that is shared with them as an ordinary recipient, not as
+        // its owner, and so can still export the image.
         .filter(image -> !isLook || state.images().relation(call.account(), image).isEmpty())
         .map(Image::account)
         .or(() -> state.job(work).map(CopyJob::account))

@@ -12,7 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of a query or a form. They are decoded only once, so the signature check and the endpoint see the same values.
+ * The parameters of a query or a form. They are decoded only once, so the signature check and the
+ * endpoint see the same values.
  */
 public record QueryString(List<Map.Entry<String, String>> pairs) {
   private static final int MAX_PARAMETERS = 500;

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.http;
 
-import io.sealift.coordinator.account.Authentication;
+import io.sealift.coordinator.account.AuthenticationResult;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.Authenticator.ReplayEffect;
 import io.sealift.coordinator.account.CallerIdentity;
-import io.sealift.coordinator.audit.CoordinatorAudit;
-import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.audit.CoordinatorAuditLogger;
+import io.sealift.coordinator.audit.RequestAuditRecorder;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.model.TraceParent;
@@ -13,8 +13,8 @@ import io.sealift.net.server.ConnectionGuard;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.runtime.telemetry.TraceScope;
-import io.sealift.runtime.telemetry.Traces;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
@@ -44,7 +44,7 @@ public final class RequestPipeline {
   private final Authenticator authenticator;
   private final Services services;
   private final ResponseWriter writer;
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
 
   /**
    * Services and limits of a pipeline.
@@ -56,7 +56,7 @@ public final class RequestPipeline {
       ClusterStateReplica view,
       CommandGateway commands,
       InstantSource clock,
-      CoordinatorAudit audits,
+      CoordinatorAuditLogger audits,
       int maxEventStreams) {}
 
   public Services services() {
@@ -83,7 +83,7 @@ public final class RequestPipeline {
   /** Authenticates and executes one request on the given executor, and produces its response. */
   @FunctionalInterface
   public interface RequestProcessor {
-    CompletionStage<Response> run(Executor scoped, RequestAudit audit);
+    CompletionStage<Response> run(Executor scoped, RequestAuditRecorder audit);
   }
 
   public HttpExchange begin(HttpServerRequest request, String requestId) {
@@ -146,7 +146,7 @@ public final class RequestPipeline {
   @SuppressWarnings("FutureReturnValueIgnored") // The last step handles success and failure.
   public void handle(
       HttpExchange exchange, String action, RequestProcessor steps, ErrorMapper errors) {
-    RequestAudit audit =
+    RequestAuditRecorder audit =
         services
             .audits()
             .begin(action, exchange.requestId(), Optional.of(exchange.address()))
@@ -197,22 +197,24 @@ public final class RequestPipeline {
    *     {@code EXPIRED_ACCESS_KEY}, {@code OUT_OF_SCOPE}, or {@code UNAVAILABLE} if the view is
    *     outdated
    */
-  public Authentication authenticate(
-      HttpExchange exchange, RequestAudit audit, Function<Instant, Authentication> check) {
+  public AuthenticationResult authenticate(
+      HttpExchange exchange,
+      RequestAuditRecorder audit,
+      Function<Instant, AuthenticationResult> check) {
     authenticator.requireCurrent();
     Instant now = services.clock().instant();
-    Authentication authentication = authentic(exchange, audit, check, now);
+    AuthenticationResult authentication = authentic(exchange, audit, check, now);
     authenticator.authorize(authentication.identity(), audit.action(), now);
     return authentication;
   }
 
-  private Authentication authentic(
+  private AuthenticationResult authentic(
       HttpExchange exchange,
-      RequestAudit audit,
-      Function<Instant, Authentication> check,
+      RequestAuditRecorder audit,
+      Function<Instant, AuthenticationResult> check,
       Instant now) {
     try {
-      Authentication authentication = check.apply(now);
+      AuthenticationResult authentication = check.apply(now);
       ConnectionGuard.connectionOf(exchange.request()).authenticated();
       CallerIdentity identity = authentication.identity();
       audit.setCaller(identity.account().value(), identity.role().name());
@@ -224,8 +226,8 @@ public final class RequestPipeline {
   }
 
   /** Fails with {@code NONCE_USED} if another coordinator has accepted the same request before. */
-  public CompletionStage<Authentication> checkReplay(
-      Authentication authentication, ReplayEffect effect, RequestAudit audit) {
+  public CompletionStage<AuthenticationResult> checkReplay(
+      AuthenticationResult authentication, ReplayEffect effect, RequestAuditRecorder audit) {
     return authenticator
         .checkReplay(authentication, effect)
         .whenComplete(

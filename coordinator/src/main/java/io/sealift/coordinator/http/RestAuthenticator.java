@@ -1,11 +1,11 @@
 package io.sealift.coordinator.http;
 
-import io.sealift.coordinator.account.Authentication;
+import io.sealift.coordinator.account.AuthenticationResult;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.account.TokenAuthenticator;
-import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.audit.RequestAuditRecorder;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
@@ -52,13 +52,13 @@ record RestAuthenticator(
    * @param authorization the verified {@code Authorization} header; empty for a session
    */
   record Caller(
-      Optional<Authentication> authentication,
+      Optional<AuthenticationResult> authentication,
       Optional<SessionToken> session,
       String authorization) {
     static final Caller UNKNOWN = new Caller(Optional.empty(), Optional.empty(), "");
 
     CallerIdentity identity() {
-      return authentication.map(Authentication::identity).orElse(CallerIdentity.NOBODY);
+      return authentication.map(AuthenticationResult::identity).orElse(CallerIdentity.NOBODY);
     }
   }
 
@@ -75,7 +75,8 @@ record RestAuthenticator(
     }
   }
 
-  Caller authenticate(HttpExchange exchange, RequestHead head, Access access, RequestAudit audit) {
+  Caller authenticate(
+      HttpExchange exchange, RequestHead head, Access access, RequestAuditRecorder audit) {
     if (access == Access.OPEN) {
       return Caller.UNKNOWN;
     }
@@ -91,10 +92,10 @@ record RestAuthenticator(
     return caller;
   }
 
-  private Caller ofHeader(HttpExchange exchange, RequestHead head, RequestAudit audit) {
+  private Caller ofHeader(HttpExchange exchange, RequestHead head, RequestAuditRecorder audit) {
     String authorization = authorization(head);
     audit.setClaimedKey(Authenticator.claimedKey(authorization));
-    Authentication authentication =
+    AuthenticationResult authentication =
         pipeline.authenticate(
             exchange,
             audit,
@@ -109,7 +110,7 @@ record RestAuthenticator(
    * Authenticates by signature. An error also quotes the {@code Host} header, because the signature
    * covers that header, and a proxy that rewrites it makes a correct key look wrong.
    */
-  private Authentication ofSignature(RequestHead head, Instant now) {
+  private AuthenticationResult ofSignature(RequestHead head, Instant now) {
     try {
       return authenticator.authenticate(head.signed(), Set.of(), now);
     } catch (RefusedException e) {
@@ -123,14 +124,14 @@ record RestAuthenticator(
     }
   }
 
-  private Caller ofSession(HttpExchange exchange, RequestHead head, RequestAudit audit) {
+  private Caller ofSession(HttpExchange exchange, RequestHead head, RequestAuditRecorder audit) {
     SessionToken token =
         cookie
             .read(cookies(head))
             .orElseGet(() -> SessionAuthenticator.claim(NO_KEY, "", Instant.EPOCH));
     audit.setClaimedKey(token.accessKeyId());
     String pageSecret = head.signed().headers().getOrDefault(CsrfCheck.HEADER, "");
-    Authentication authentication =
+    AuthenticationResult authentication =
         pipeline.authenticate(
             exchange, audit, now -> authenticator.sessions().authenticate(token, pageSecret, now));
     if (!head.isLook()) {
@@ -139,7 +140,7 @@ record RestAuthenticator(
     return new Caller(Optional.of(authentication), Optional.of(token), "");
   }
 
-  void requireInScope(Caller caller, Map<String, String> path, RequestAudit audit) {
+  void requireInScope(Caller caller, Map<String, String> path, RequestAuditRecorder audit) {
     try {
       authenticator.authorize(caller.identity(), path);
     } catch (RefusedException e) {
@@ -148,7 +149,7 @@ record RestAuthenticator(
     }
   }
 
-  CompletionStage<Caller> signIn(HttpExchange exchange, byte[] body, RequestAudit audit) {
+  CompletionStage<Caller> signIn(HttpExchange exchange, byte[] body, RequestAuditRecorder audit) {
     NewSession given = JsonRequestParser.read(body, NewSession.class);
     if (given.linkToken().isEmpty()) {
       return CompletableFuture.completedFuture(ofAccessKey(exchange, given, audit));
@@ -159,7 +160,7 @@ record RestAuthenticator(
     String link = given.linkToken().get();
     audit.setClaimedKey(SignInLink.parse(link).map(SignInLink::accessKeyId).orElse(""));
     SessionAuthenticator sessions = authenticator.sessions();
-    Authentication authentication =
+    AuthenticationResult authentication =
         pipeline.authenticate(exchange, audit, now -> sessions.redeem(link, now));
     Caller caller =
         signedIn(
@@ -169,7 +170,7 @@ record RestAuthenticator(
         .thenApply(first -> caller);
   }
 
-  private Caller ofAccessKey(HttpExchange exchange, NewSession given, RequestAudit audit) {
+  private Caller ofAccessKey(HttpExchange exchange, NewSession given, RequestAuditRecorder audit) {
     String id =
         given
             .accessKeyId()
@@ -186,7 +187,7 @@ record RestAuthenticator(
         token);
   }
 
-  private static Caller signedIn(Authentication authentication, SessionToken token) {
+  private static Caller signedIn(AuthenticationResult authentication, SessionToken token) {
     if (!SessionToken.canName(token.accessKeyId())) {
       throw RefusedException.invalid("accessKeyId", "has characters that a cookie cannot contain");
     }
@@ -195,7 +196,7 @@ record RestAuthenticator(
 
   /** Refuses a body that differs from the signed one. Tokens and sessions do not sign bodies. */
   void requireSignedBody(RequestHead head, Caller caller, byte[] body) {
-    boolean isSigned = caller.authentication().flatMap(Authentication::signed).isPresent();
+    boolean isSigned = caller.authentication().flatMap(AuthenticationResult::signed).isPresent();
     if (isSigned && !authenticator.bodyMatches(head.signed(), body)) {
       throw new RefusedException(
           RefusalReason.UNAUTHENTICATED, "x-acs-content-sha256", "is not the body's SHA-256");
@@ -236,7 +237,7 @@ record RestAuthenticator(
           || authenticator.isEnabled(caller.identity().accessKeyId());
     }
     try {
-      Authentication unused =
+      AuthenticationResult unused =
           caller.session().isPresent()
               ? authenticator.sessions().authenticate(caller.session().get(), now)
               : authenticator.tokens().authenticate(caller.authorization(), now);

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.account.CallerIdentity;
-import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.audit.RequestAuditRecorder;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -42,7 +42,7 @@ public record RestCall(
     Map<String, String> pathParameters,
     Map<String, String> query,
     Buffer body,
-    RequestAudit audit,
+    RequestAuditRecorder audit,
     RequestPipeline.Services services)
     implements AuthenticatedRequest, RestCallBuilder.With {
 

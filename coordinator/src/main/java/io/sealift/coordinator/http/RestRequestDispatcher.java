@@ -2,9 +2,9 @@ package io.sealift.coordinator.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.Authenticator.ReplayEffect;
-import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.audit.RequestAuditRecorder;
 import io.sealift.coordinator.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.http.RequestPipeline.ErrorResponse;
 import io.sealift.coordinator.http.RestAuthenticator.Access;
@@ -56,7 +56,7 @@ record RestRequestDispatcher(
     try {
       head = RequestHead.of(exchange, BodyFormat.JSON, spec.maxBodyBytes());
       Set<String> known = new HashSet<>(spec.query());
-      if (Permissions.allowsImpersonation(spec.action())) {
+      if (AccessKeyRestrictions.allowsImpersonation(spec.action())) {
         known.add(Impersonation.PARAMETER);
       }
       query = head.query().only(known);
@@ -85,12 +85,12 @@ record RestRequestDispatcher(
       RequestHead head,
       EndpointSpec spec,
       Executor workers,
-      RequestAudit audit) {}
+      RequestAuditRecorder audit) {}
 
   private CompletionStage<Response> run(
       Request request, Map<String, String> path, Map<String, String> query, RouteHandler endpoint) {
     HttpExchange exchange = request.exchange();
-    RequestAudit audit = request.audit();
+    RequestAuditRecorder audit = request.audit();
     Caller sender =
         authenticator.authenticate(exchange, request.head(), request.spec().access(), audit);
     authenticator.requireInScope(sender, path, audit);
@@ -113,7 +113,10 @@ record RestRequestDispatcher(
             });
   }
 
-  /** Runs the endpoint. If the request is refused with a suggested command, adapts that suggestion to the caller's permissions. */
+  /**
+   * Runs the endpoint. If the request is refused with a suggested command, adapts that suggestion
+   * to the caller's permissions.
+   */
   private static CompletionStage<Response> answer(RestCall call, RouteHandler endpoint) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(endpoint::handle)
@@ -125,7 +128,9 @@ record RestRequestDispatcher(
                 throw new RefusedException(
                     refused
                         .refusal()
-                        .with(Permissions.remedyFor(call.identity(), call.account(), remedy)));
+                        .with(
+                            AccessKeyRestrictions.remedyFor(
+                                call.identity(), call.account(), remedy)));
               }
               return CompletableFuture.failedFuture(failure);
             });
@@ -135,7 +140,7 @@ record RestRequestDispatcher(
 
   private CompletionStage<AdmittedRequest> admitted(Request request, Caller sender, Buffer body) {
     byte[] bytes = body.getBytes();
-    RequestAudit audit = request.audit();
+    RequestAuditRecorder audit = request.audit();
     authenticator.requireSignedBody(request.head(), sender, bytes);
     authenticator.requireStillAccepted(sender);
     JsonNode fields = request.head().isLook() ? MissingNode.getInstance() : fields(bytes);
@@ -213,8 +218,8 @@ record RestRequestDispatcher(
   }
 
   /**
-   * Adds upgrade advice to an error if a newer client may have used a path or field that this server does not know.
-   * Otherwise the user would suspect a missing object or a typo.
+   * Adds upgrade advice to an error if a newer client may have used a path or field that this
+   * server does not know. Otherwise the user would suspect a missing object or a typo.
    */
   private static Refusal forNewerClient(Refusal refusal, String advice) {
     boolean mayBeNew =

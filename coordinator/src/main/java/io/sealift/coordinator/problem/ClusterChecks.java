@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.coordinator.certificate.CertificateInUse;
+import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.certificate.ClusterCertificates;
-import io.sealift.coordinator.certificate.WatchedCertificate;
-import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.state.ClockReading;
@@ -165,7 +165,7 @@ final class ClusterChecks {
         .forEach(one -> found.add(expiring(one, now)));
   }
 
-  private static ProblemFinding expiring(WatchedCertificate watched, Instant now) {
+  private static ProblemFinding expiring(CertificateInUse watched, Instant now) {
     CertificateJson certificate = watched.json();
     String message =
         "The certificate of %s %s. %s"
@@ -213,7 +213,8 @@ final class ClusterChecks {
   private record ClosedLink(RegionId source, RegionId target, String why) {}
 
   /**
-   * Reports links on which the target region cannot reach the source, but only while a copy is waiting for the link. An unreachable site is otherwise normal, for example behind NAT.
+   * Reports links on which the target region cannot reach the source, but only while a copy is
+   * waiting for the link. An unreachable site is otherwise normal, for example behind NAT.
    */
   static void links(
       ClusterState state, RegionReader regions, Instant now, List<ProblemFinding> found) {

@@ -31,8 +31,8 @@ final class HostChecks {
   private static final Duration ALLOWED = Duration.ofHours(1);
 
   /**
-   * When each host was first seen to lack the latest version, in {@code EngineTime}. The map key is
-   * the host's journal key plus its version. The map is not saved, so a restart only delays the
+   * When each host was first seen to lack the latest version, in {@code EngineClock}. The map key
+   * is the host's journal key plus its version. The map is not saved, so a restart only delays the
    * report.
    */
   private Map<String, Instant> behindSince = Map.of();

@@ -93,7 +93,8 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
             .distinct()
             .flatMap(id -> state.image(id).stream())
             .toList();
-    // If a reporter belongs to another account, show only that account, to hide the reporter's access key from the image's owner.
+    // If a reporter belongs to another account, show only that account, to hide the reporter's
+    // access key from the image's owner.
     List<String> reporters =
         reports.stream()
             .map(DigestMismatch::reporter)
@@ -115,7 +116,8 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
               "--region",
               region));
     }
-    // Raise an alarm only if the owner's account reported the mismatch; other accounts can cause only a warning. Disks already marked as damaged are reported separately.
+    // Raise an alarm only if the owner's account reported the mismatch; other accounts can cause
+    // only a warning. Disks already marked as damaged are reported separately.
     boolean needsPerson =
         disks.stream().anyMatch(disk -> disk.status() == Snapshot.Status.AVAILABLE)
             && reports.stream().anyMatch(report -> report.reporter().account().equals(owner));
@@ -130,7 +132,8 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
   }
 
   /**
-   * Whether a lost image is still needed. False for an expired or withdrawn version, and for a version that has since been copied to the region again.
+   * Whether a lost image is still needed. False for an expired or withdrawn version, and for a
+   * version that has since been copied to the region again.
    */
   private boolean isMissed(Image lost) {
     Version version = Version.of(state, lost.version());

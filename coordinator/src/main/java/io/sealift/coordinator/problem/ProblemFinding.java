@@ -1,7 +1,7 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.CallerIdentity;
-import io.sealift.coordinator.account.Permissions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
@@ -99,7 +99,8 @@ final class ProblemFinding {
   }
 
   /**
-   * Marks this problem as a possible cause of offline agents in its region, or in all regions if the problem is cluster-wide.
+   * Marks this problem as a possible cause of offline agents in its region, or in all regions if
+   * the problem is cluster-wide.
    */
   ProblemFinding cuttingOff() {
     cutsOff = true;
@@ -192,7 +193,7 @@ final class ProblemFinding {
         printable.isEmpty() ? Optional.empty() : Optional.of(printable),
         since,
         until,
-        remedy.map(own -> Permissions.remedyFor(caller, account, own)),
+        remedy.map(own -> AccessKeyRestrictions.remedyFor(caller, account, own)),
         region,
         image.map(name -> isOwn ? name : account + "/" + name),
         consequences.stream()

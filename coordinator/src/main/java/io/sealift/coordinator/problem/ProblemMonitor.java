@@ -1,7 +1,7 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.account.CallerIdentity;
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.IncrementalRuleScanner;
@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Runs all problem checks periodically on its own thread, and tracks when each problem began. Thread-safe. */
+/**
+ * Runs all problem checks periodically on its own thread, and tracks when each problem began.
+ * Thread-safe.
+ */
 public final class ProblemMonitor implements AutoCloseable {
   /** The period of the background checks, and so the precision of a problem's start time. */
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -40,7 +43,7 @@ public final class ProblemMonitor implements AutoCloseable {
 
   /** The components of this coordinator that keep state outside the journal. */
   public record LocalComponents(
-      ClusterCertificates certificates, ClusterBackups backups, CoordinatorHealth health) {}
+      ClusterCertificates certificates, ClusterBackupService backups, CoordinatorHealth health) {}
 
   public ProblemMonitor(
       ClusterStateReplica view,

@@ -67,7 +67,8 @@ final class RootCauseAnalysis {
   }
 
   /**
-   * Returns the root causes of a finding. Visited findings are removed from the candidates, so the recursion cannot loop.
+   * Returns the root causes of a finding. Visited findings are removed from the candidates, so the
+   * recursion cannot loop.
    */
   private static Set<ProblemFinding> roots(
       ProblemFinding finding, List<ProblemFinding> candidates) {

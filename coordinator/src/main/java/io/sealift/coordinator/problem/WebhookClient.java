@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
@@ -111,7 +111,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
 
   private static CompletableFuture<BufferedResponse> send(URI url, String body) {
     try {
-      var server = HttpTarget.of(url, Optional.empty(), Proxies.NONE);
+      var server = HttpTarget.of(url, Optional.empty(), ProxySettings.NONE);
       return new HttpCall("POST", url, Map.of("content-type", "application/json"), server, TIMEOUT)
           .fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
     } catch (IOException e) {

@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.coordinator.state.Webhook.EventType;
 import io.sealift.protocol.api.Problem;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,7 +85,8 @@ public final class WebhookNotifier {
       } else {
         SaveWebhook save = new SaveWebhook(hook, List.copyOf(done));
         unsaved.put(id, save);
-        var unused = commands.send(Account.FIRST_ADMINISTRATOR, new Traces().begin(), save);
+        var unused =
+            commands.send(Account.FIRST_ADMINISTRATOR, new TraceParentFactory().begin(), save);
       }
     }
   }
@@ -143,7 +144,8 @@ public final class WebhookNotifier {
   }
 
   /**
-   * Whether another problem may be announced. Open problems are limited in total and per problem code, so that a flood of host problems cannot crowd out the rest.
+   * Whether another problem may be announced. Open problems are limited in total and per problem
+   * code, so that a flood of host problems cannot crowd out the rest.
    */
   private static boolean hasRoom(List<Problem> open, Problem next) {
     return open.size() < Webhook.MOST

@@ -124,7 +124,10 @@ final class AttemptProgress {
     return lastSecond + ALIVE_SECONDS >= second;
   }
 
-  /** Whether this attempt has overtaken {@code other}: it has copied more bytes, and its last report is at least as recent. */
+  /**
+   * Whether this attempt has overtaken {@code other}: it has copied more bytes, and its last report
+   * is at least as recent.
+   */
   boolean hasPassed(AttemptProgress other) {
     return mostBytes > other.mostBytes && lastSecond >= other.lastSecond;
   }

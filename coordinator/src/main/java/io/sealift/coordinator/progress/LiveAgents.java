@@ -1,6 +1,6 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.QualifiedAgentId;
@@ -104,8 +104,8 @@ public final class LiveAgents extends AgentRegistry {
    * do not answer.
    */
   public List<RegionId> dueRollCalls(ClusterState state, Instant now) {
-    List<CopyTask> tasks = state.tasks().publishedSince(Instant.MIN);
-    Set<RegionId> withTasks = tasks.stream().map(CopyTask::region).collect(Collectors.toSet());
+    List<AgentTask> tasks = state.tasks().publishedSince(Instant.MIN);
+    Set<RegionId> withTasks = tasks.stream().map(AgentTask::region).collect(Collectors.toSet());
     return regions().stream()
         .filter(
             region ->
@@ -131,7 +131,8 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   /**
-   * Returns the latest id claim of a cloned machine in the region, if any. A clone is a machine that keeps claiming an agent id that is already in use.
+   * Returns the latest id claim of a cloned machine in the region, if any. A clone is a machine
+   * that keeps claiming an agent id that is already in use.
    */
   public synchronized Optional<IdClaimed> cloneIn(RegionId region, Instant now) {
     return claims.getOrDefault(region, Map.of()).values().stream()
@@ -140,7 +141,10 @@ public final class LiveAgents extends AgentRegistry {
         .findFirst();
   }
 
-  /** Whether the region has had no agent for a minute. Always false until this coordinator has heard from at least one agent. */
+  /**
+   * Whether the region has had no agent for a minute. Always false until this coordinator has heard
+   * from at least one agent.
+   */
   public synchronized boolean isAway(RegionId region, Instant now) {
     @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
     return last != null && last.plus(ABSENCE).isBefore(now) && !isAlive(region, now);

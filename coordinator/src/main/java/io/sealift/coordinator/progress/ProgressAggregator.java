@@ -1,6 +1,6 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -128,8 +128,8 @@ public final class ProgressAggregator {
     Map<TaskId, Long> mostBytes = mostBytes(entry);
     Map<SnapshotId, Long> running = new HashMap<>();
     if (!mostBytes.isEmpty()) {
-      for (CopyTask task : state.work().tasksOf(target.id())) {
-        if (task.work() instanceof CopyTask.Segment segment) {
+      for (AgentTask task : state.work().tasksOf(target.id())) {
+        if (task.work() instanceof AgentTask.Segment segment) {
           running.merge(
               segment.snapshotId(),
               Math.min(mostBytes.getOrDefault(task.taskId(), 0L), state.work().openBytes(segment)),
@@ -176,7 +176,8 @@ public final class ProgressAggregator {
     }
     EtaEstimator estimator = new EtaEstimator(now);
     entry.tracks.values().forEach(track -> track.addGains(estimator));
-    // Estimate the remaining time from the running attempts, not from the displayed progress, because some work is repeated after a pause or a crash.
+    // Estimate the remaining time from the running attempts, not from the displayed progress,
+    // because some work is repeated after a pause or a crash.
     Map<TaskId, Long> living = livingBytes(entry);
     long left = total - bytesDone(state, target, entry, living);
     return new TargetProgress(
@@ -215,7 +216,7 @@ public final class ProgressAggregator {
   }
 
   /** Whether the task's latest attempt only repeats what an earlier one had done. */
-  public synchronized boolean repeats(CopyTask task) {
+  public synchronized boolean repeats(AgentTask task) {
     @Nullable Entry entry = entries.get(task.targetId());
     if (entry == null) {
       return false;

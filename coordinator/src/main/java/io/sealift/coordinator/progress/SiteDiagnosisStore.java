@@ -127,8 +127,8 @@ public final class SiteDiagnosisStore {
   }
 
   /**
-   * Loads the diagnoses from the directory, and saves them there until the returned handle is closed. Must
-   * be called after the journal is read, and before the first message.
+   * Loads the diagnoses from the directory, and saves them there until the returned handle is
+   * closed. Must be called after the journal is read, and before the first message.
    */
   public AutoCloseable persistIn(Path directory) throws IOException {
     for (Path file : Directories.list(directory)) {

@@ -153,7 +153,9 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Returns the agents that hosts may use, running agents first. Agents that have lost contact with the head office are included, because they may still serve hosts. Such an agent is dropped once it has been silent for {@link #GONE}, or another agent has taken its address.
+   * Returns the agents that hosts may use, running agents first. Agents that have lost contact with
+   * the head office are included, because they may still serve hosts. Such an agent is dropped once
+   * it has been silent for {@link #GONE}, or another agent has taken its address.
    */
   private List<ViewApplied> serving(RegionId region, Instant now) {
     List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
@@ -196,8 +198,8 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Whether a request should wait for the site to confirm its view. True only if the site
-   * fell behind recently. A site that never confirms must not delay every command.
+   * Whether a request should wait for the site to confirm its view. True only if the site fell
+   * behind recently. A site that never confirms must not delay every command.
    */
   private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
     return isAwaited(region, now)

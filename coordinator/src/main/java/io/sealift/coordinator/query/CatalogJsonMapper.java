@@ -2,7 +2,7 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.OperationValidator;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -40,7 +40,8 @@ public final class CatalogJsonMapper {
 
   public static KeyJson key(ClusterState state, RegionKey known) {
     KeyDescription key = known.description();
-    // Tell a region's service key from its default key by the description, which for these built-in keys holds the key reference.
+    // Tell a region's service key from its default key by the description, which for these built-in
+    // keys holds the key reference.
     KeyReference reference =
         !known.isOfRegion()
             ? KeyReference.of(key.keyId())
@@ -66,7 +67,7 @@ public final class CatalogJsonMapper {
   }
 
   static SnapshotJson snapshot(ClusterState state, Snapshot snapshot, long storedBytes) {
-    SnapshotProfile profile = SnapshotProfile.of(state, snapshot.snapshotId());
+    SnapshotAttributes profile = SnapshotAttributes.of(state, snapshot.snapshotId());
     boolean encrypted = !snapshot.keyReference().equals(KeyReference.DEFAULT);
     return new SnapshotJson(
         snapshot.snapshotId(),
@@ -142,7 +143,7 @@ public final class CatalogJsonMapper {
         imageId,
         state.work().tasksOf(new TargetId(operation.operationId(), operation.region())).stream()
             .flatMap(task -> task.outage().stream())
-            .map(CopyTask.Outage::reason)
+            .map(AgentTask.Outage::reason)
             .findFirst(),
         operation.failure(),
         operation.result(),

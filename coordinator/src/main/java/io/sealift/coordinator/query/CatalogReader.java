@@ -6,10 +6,10 @@ import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameRecord;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Repair;
@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  */
 public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   /** Returns the matching images that the account owns or that are shared with it. */
-  public ListPage.Slice<ImageJson> images(
+  public PageRequest.Slice<ImageJson> images(
       ClusterState state,
       AccountId account,
       Optional<AccessScope> scope,
@@ -66,7 +66,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   /** Returns the matching snapshots of the account, newest first. */
-  public ListPage.Slice<SnapshotJson> snapshots(
+  public PageRequest.Slice<SnapshotJson> snapshots(
       ClusterState state, AccountId account, SnapshotQuery query) {
     List<Snapshot> wanted = query.select(state.snapshots(), account);
     return query.page().of(wanted, snapshot -> json(state, snapshot));
@@ -114,8 +114,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   /** Returns the running operations of one account or of all, the newest first. */
-  public ListPage.Slice<OperationJson> runningOperations(
-      ClusterState state, Optional<AccountId> owner, ListPage page, Instant now) {
+  public PageRequest.Slice<OperationJson> runningOperations(
+      ClusterState state, Optional<AccountId> owner, PageRequest page, Instant now) {
     Stream<AccountId> accounts =
         owner.isPresent()
             ? owner.stream()
@@ -143,12 +143,12 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
 
   private ImageJson json(ClusterState state, AccountId viewer, Image image, Instant now) {
     boolean isOwn = image.account().equals(viewer);
-    ImageProfile profile = ImageProfile.of(state, image.imageId());
+    ExtendedImageAttributes profile = ExtendedImageAttributes.of(state, image.imageId());
     Version version = Version.of(state, image.version());
     List<AccountId> sharedWith =
         isOwn ? state.shares().of(image).stream().map(Share::account).toList() : List.of();
     Image.Attributes attributes = image.attributes();
-    ImageProfile.Traits traits = profile.traits();
+    ExtendedImageAttributes.Traits traits = profile.traits();
     Optional<UnusableReason> unusable =
         UnusableReason.of(state, image).or(() -> withoutAgent(image, now));
     String name = image.version().nameId().name();

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until operations or jobs have ended, according to this coordinator's replica of the cluster state. Safe for use by
- * many threads.
+ * Waits until operations or jobs have ended, according to this coordinator's replica of the cluster
+ * state. Safe for use by many threads.
  */
 public final class CompletionWaiter {
   private static final long TIMEOUT_SECONDS = 8;

@@ -56,11 +56,11 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   /** The result of evaluating a replication rule: the copies to start and the versions to keep. */
   private record RuleEvaluation(ReplicationPlanner copies, RetainedVersions kept) {}
 
-  public ListPage.Slice<NameJson> names(
+  public PageRequest.Slice<NameJson> names(
       ClusterState state,
       AccountId account,
       Optional<AccessScope> scope,
-      NameQuery query,
+      ImageNameQuery query,
       Instant now) {
     Optional<ImageNameScopeFilter> scoped = scope.map(ImageNameScopeFilter::new);
     List<ImageNameId> all = query.select(state, account);

@@ -38,7 +38,7 @@ public record ImageQuery(
     Optional<ImageId> sourceImageId,
     Optional<KeyReference> keyId,
     Optional<ImageOrder> order,
-    @JsonUnwrapped ListPage page) {
+    @JsonUnwrapped PageRequest page) {
   /**
    * Returns the matching images. Without filters and in the default order, the list is read lazily
    * from the index; otherwise all images of the account are scanned.

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import java.util.Optional;
@@ -12,8 +12,8 @@ public interface JobArchive {
    *
    * @param kind {@code CopyJob.KIND} or {@code Operation.KIND}
    */
-  Optional<ArchivedWork> find(String kind, AccountId account, CopyJobId id);
+  Optional<ArchivedJobOrOperation> find(String kind, AccountId account, CopyJobId id);
 
   /** Returns jobs of the account. The one that was archived last is first. */
-  ListPage.Slice<ArchivedWork> jobs(AccountId account, ListPage page);
+  PageRequest.Slice<ArchivedJobOrOperation> jobs(AccountId account, PageRequest page);
 }

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobJson;
@@ -36,18 +36,18 @@ public record JobLookup(
    * Returns the jobs that the query selects, the newest first. Archived jobs are in the order of
    * the archive, so that all pages together have one order.
    */
-  public ListPage.Slice<JobJson> jobs(AccountId account, JobQuery query) {
+  public PageRequest.Slice<JobJson> jobs(AccountId account, JobQuery query) {
     Instant now = clock.instant();
     if (!query.wantsArchive()) {
       return view.read(state -> jobs.jobs(state, account, query, now));
     }
-    ListPage.Slice<ArchivedWork> found = archive.jobs(account, query.page());
-    return new ListPage.Slice<>(
+    PageRequest.Slice<ArchivedJobOrOperation> found = archive.jobs(account, query.page());
+    return new PageRequest.Slice<>(
         found.shown().stream().flatMap(work -> json(work, account, now).stream()).toList(),
         found.total());
   }
 
-  private Optional<JobJson> json(ArchivedWork work, AccountId account, Instant now) {
+  private Optional<JobJson> json(ArchivedJobOrOperation work, AccountId account, Instant now) {
     return jobs.jobs(work.asState(), account, JobQuery.ALL, now).shown().stream()
         .findFirst()
         .map(job -> job.withArchived(Optional.of(true)).withDigest(work.digest()));

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /**
  * The filters and paging for a list of jobs.
  *
- * @param state {@code PAUSED} selects the running jobs that are paused. {@code ARCHIVED} selects the jobs
- *     that ended long ago. Archived jobs are not listed otherwise
+ * @param state {@code PAUSED} selects the running jobs that are paused. {@code ARCHIVED} selects
+ *     the jobs that ended long ago. Archived jobs are not listed otherwise
  * @param region selects jobs that copy from or to this region
  * @param search a part of the id
  * @param account selects the jobs of another account; only for administrators
@@ -26,7 +26,7 @@ public record JobQuery(
     Optional<TextSearch> search,
     Optional<AccountId> account,
     Optional<Boolean> allAccounts,
-    @JsonUnwrapped ListPage page) {
+    @JsonUnwrapped PageRequest page) {
   /** All jobs that are not archived. */
   static final JobQuery ALL =
       new JobQuery(
@@ -35,7 +35,7 @@ public record JobQuery(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          new ListPage(Optional.empty(), Optional.empty()));
+          new PageRequest(Optional.empty(), Optional.empty()));
 
   /** The state to filter jobs by. {@code ARCHIVED} selects archived jobs. */
   public enum State {

@@ -7,9 +7,9 @@ import io.sealift.coordinator.progress.TargetStatistics;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.ReplicationRetryPolicy;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopySourceOverride;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -62,7 +62,7 @@ public final class JobReader {
   }
 
   /** Returns the matching jobs of the account, newest first. */
-  public ListPage.Slice<JobJson> jobs(
+  public PageRequest.Slice<JobJson> jobs(
       ClusterState state, AccountId account, JobQuery query, Instant now) {
     List<CopyJob> found = query.select(state.jobs(), account);
     if (query.wantsPaused()) {
@@ -177,14 +177,17 @@ public final class JobReader {
   }
 
   /**
-   * Whether to stop showing an outage once the target transfers data again, although its tasks still record the outage. A failing store may accept data and fail only at the end of a segment. A service outage therefore stays visible until an attempt gets further than all earlier attempts.
+   * Whether to stop showing an outage once the target transfers data again, although its tasks
+   * still record the outage. A failing store may accept data and fail only at the end of a segment.
+   * A service outage therefore stays visible until an attempt gets further than all earlier
+   * attempts.
    */
   private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
     return code == FailureCode.SOURCE_UNREACHABLE
         || code == FailureCode.NEEDS_UPGRADE
         || (code.isServiceOutage()
             && state.work().tasksOf(target.id()).stream()
-                .filter(task -> task.isBlocked() && task.phase() == CopyTask.Phase.DISPATCHED)
+                .filter(task -> task.isBlocked() && task.phase() == AgentTask.Phase.DISPATCHED)
                 .anyMatch(task -> !progress.repeats(task)));
   }
 

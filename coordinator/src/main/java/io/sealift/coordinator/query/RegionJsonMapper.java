@@ -54,7 +54,10 @@ public final class RegionJsonMapper {
         alive);
   }
 
-  /** Returns the oldest Sealift release among the region's running agents, or the last known release if no agent is running. */
+  /**
+   * Returns the oldest Sealift release among the region's running agents, or the last known release
+   * if no agent is running.
+   */
   public static Optional<ProgramJson> program(
       ClusterState state, LiveAgents agents, RegionId region, Instant now) {
     return agents.aliveIn(region, now).stream()

@@ -19,7 +19,7 @@ public record SnapshotQuery(
     Optional<RegionId> region,
     Optional<TextSearch> search,
     Optional<KeyReference> keyId,
-    @JsonUnwrapped ListPage page) {
+    @JsonUnwrapped PageRequest page) {
   /**
    * Returns the matching snapshots, newest first. Filtering by encryption key or search text scans
    * all snapshots of the account.

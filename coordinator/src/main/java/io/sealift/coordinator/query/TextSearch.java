@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A case-insensitive substring search. Leading and trailing spaces in the search term are ignored. */
+/**
+ * A case-insensitive substring search. Leading and trailing spaces in the search term are ignored.
+ */
 public record TextSearch(@JsonValue String part) {
   @JsonCreator
   public TextSearch {

@@ -2,7 +2,7 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
@@ -86,7 +86,7 @@ record WaitingReasons(
   private Optional<FailureJson> outage(TargetId id) {
     return state.work().tasksOf(id).stream()
         .flatMap(task -> task.outage().stream())
-        .min(Comparator.comparing(CopyTask.Outage::since))
+        .min(Comparator.comparing(AgentTask.Outage::since))
         .map(outage -> reason(outage.code(), outage.reason()));
   }
 

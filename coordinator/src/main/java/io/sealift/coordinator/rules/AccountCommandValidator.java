@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 /** Validates commands that change accounts, access keys and resource groups. */
 public record AccountCommandValidator(ClusterState state, AccountId caller) {
   /**
-   * The maximum number of access keys per account. Together with {@link #MAX_SCOPE_BYTES}, this keeps an
-   * account small enough for one record of the journal.
+   * The maximum number of access keys per account. Together with {@link #MAX_SCOPE_BYTES}, this
+   * keeps an account small enough for one record of the journal.
    */
   static final int MAX_KEYS = 250;
 
@@ -50,7 +50,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    *     id, or with {@code CONFLICT} if the account or the key exists
    */
   public CatalogChange create(CreateAccount request, Instant now) {
-    new AccountResources(state, caller).requireAdministrator();
+    new AccountScopedLookup(state, caller).requireAdministrator();
     AccountId id;
     try {
       id = new AccountId(request.accountId());
@@ -73,7 +73,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    *     scope or description is invalid
    */
   public CatalogChange addKey(AddAccessKey request) {
-    new AccountResources(state, caller).requireAdministrator();
+    new AccountScopedLookup(state, caller).requireAdministrator();
     Account account = account(request.accountId());
     if (account.accessKeys().size() >= MAX_KEYS) {
       throw RefusedException.conflict(
@@ -160,7 +160,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    *     administrator could sign requests any more
    */
   public CatalogChange changeKey(ChangeAccessKey request) {
-    new AccountResources(state, caller).requireAdministrator();
+    new AccountScopedLookup(state, caller).requireAdministrator();
     Account account = account(request.accountId());
     List<StoredAccessKey> keys = new ArrayList<>();
     boolean found = false;
@@ -173,9 +173,10 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
         keys.add(key.withEnabled(request.change() == KeyChange.ENABLE));
       }
     }
-    AccessKeyResources legacy =
-        new AccessKeyResources(state, account.accountId(), request.accessKeyId());
-    // Even a deleted access key can be disabled if it was used for imports. This marks its versions as untrusted when the key's theft is noticed late.
+    AccessKeyImportsAndHolds legacy =
+        new AccessKeyImportsAndHolds(state, account.accountId(), request.accessKeyId());
+    // Even a deleted access key can be disabled if it was used for imports. This marks its versions
+    // as untrusted when the key's theft is noticed late.
     if (!found
         && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key")

@@ -34,8 +34,8 @@ public final class AwaitedRegions {
   }
 
   /**
-   * Looks among this region and its hubs for a region that no machine has ever joined. Releases do not wait
-   * for such a region, because it has no hosts yet.
+   * Looks among this region and its hubs for a region that no machine has ever joined. Releases do
+   * not wait for such a region, because it has no hosts yet.
    */
   public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
     boolean isAdded =

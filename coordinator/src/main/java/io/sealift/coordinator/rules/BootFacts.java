@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /** The boot mode, architecture and platform of a version. Hypervisors make templates from them. */
 record BootFacts(VersionId version, Traits traits) {
   static BootFacts of(ClusterState state, Image image) {
-    return new BootFacts(image.version(), ImageProfile.of(state, image.imageId()).traits());
+    return new BootFacts(
+        image.version(), ExtendedImageAttributes.of(state, image.imageId()).traits());
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.api.BootFindings.Firmware;
 import io.sealift.protocol.api.Build;
@@ -42,7 +42,10 @@ final class BootFactsResolver {
     }
   }
 
-  /** Decides the boot facts of a new version. Refuses the import if its files contradict the previous version's boot facts. */
+  /**
+   * Decides the boot facts of a new version. Refuses the import if its files contradict the
+   * previous version's boot facts.
+   */
   Resolution after(Optional<BootFacts> before) {
     if (before.isEmpty()) {
       return first();

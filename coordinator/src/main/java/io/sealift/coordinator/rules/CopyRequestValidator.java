@@ -37,7 +37,9 @@ import java.util.Set;
  *       key.
  * </ul>
  *
- * <p>Without {@code encrypt}, a key set by the replication rule takes precedence. A region that requires encryption refuses {@code encrypt: false}, and handles a missing {@code encrypt} as true.
+ * <p>Without {@code encrypt}, a key set by the replication rule takes precedence. A region that
+ * requires encryption refuses {@code encrypt: false}, and handles a missing {@code encrypt} as
+ * true.
  */
 public final class CopyRequestValidator {
   public static final int DEFAULT_PRIORITY = 5;
@@ -45,14 +47,14 @@ public final class CopyRequestValidator {
   private final ClusterState state;
   private final CatalogPolicy policy;
   private final int maxTargets;
-  private final AccountResources own;
+  private final AccountScopedLookup own;
 
   public CopyRequestValidator(
       ClusterState state, CatalogPolicy policy, int maxTargets, AccountId account) {
     this.state = state;
     this.policy = policy;
     this.maxTargets = maxTargets;
-    this.own = new AccountResources(state, account);
+    this.own = new AccountScopedLookup(state, account);
   }
 
   /** Handles a refused target: a dry run collects the refusal, and a real request throws it. */
@@ -207,7 +209,7 @@ public final class CopyRequestValidator {
                 .orElse(given);
     CopySource image =
         CopySource.find(state, own.account(), region, id)
-            .orElseThrow(() -> AccountResources.noImage(AccountResources.in(id, region)));
+            .orElseThrow(() -> AccountScopedLookup.noImage(AccountScopedLookup.in(id, region)));
     requireReady(image);
     List<Snapshot> snapshots = new ArrayList<>();
     for (SnapshotId snapshotId : image.image().snapshots()) {
@@ -352,7 +354,10 @@ public final class CopyRequestValidator {
     own.requireRoom(field + ".region", region, policy.maxImages());
   }
 
-  /** Returns the snapshots that the request specifies as the base for a delta transfer, or an empty list if it specifies no base. */
+  /**
+   * Returns the snapshots that the request specifies as the base for a delta transfer, or an empty
+   * list if it specifies no base.
+   */
   private List<SnapshotId> bases(
       String field,
       CopyTargetRequest wanted,

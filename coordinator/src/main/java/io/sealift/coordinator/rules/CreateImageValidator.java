@@ -3,9 +3,9 @@ package io.sealift.coordinator.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -49,7 +49,7 @@ public final class CreateImageValidator {
       AccountId account,
       CreateImageRequest request,
       Instant now) {
-    AccountResources own = new AccountResources(state, account);
+    AccountScopedLookup own = new AccountScopedLookup(state, account);
     RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
     requireWellFormed(request);
     List<Snapshot> snapshots = snapshots(own, region, request.snapshots());
@@ -81,13 +81,15 @@ public final class CreateImageValidator {
             now,
             VersionNumbering.next(state, account, request.traits(), request.name())
                 .orElse(VersionId.unnamed(account, id)));
-    ImageProfile profile =
-        new ImageProfile(id, ImageProfile.Status.CURRENT, traits(state, image, request.traits()));
+    ExtendedImageAttributes profile =
+        new ExtendedImageAttributes(
+            id, ExtendedImageAttributes.Status.CURRENT, traits(state, image, request.traits()));
     return CatalogChange.of(id.value(), image, profile);
   }
 
   /**
-   * Fills in the boot facts that the request omits. They are taken from an image with the same system disk, or else from the previous version.
+   * Fills in the boot facts that the request omits. They are taken from an image with the same
+   * system disk, or else from the previous version.
    */
   private static Traits traits(ClusterState state, Image image, Traits stated) {
     SnapshotId system = image.snapshots().get(0);
@@ -124,7 +126,7 @@ public final class CreateImageValidator {
   }
 
   private static List<Snapshot> snapshots(
-      AccountResources own, RegionId region, List<String> named) {
+      AccountScopedLookup own, RegionId region, List<String> named) {
     if (named.isEmpty()
         || named.size() > SnapshotGeometry.MAX_DISKS
         || new HashSet<>(named).size() < named.size()) {
@@ -137,7 +139,7 @@ public final class CreateImageValidator {
     return found;
   }
 
-  private static Snapshot snapshot(AccountResources own, RegionId region, String id) {
+  private static Snapshot snapshot(AccountScopedLookup own, RegionId region, String id) {
     Snapshot snapshot =
         own.snapshot(id)
             .filter(candidate -> candidate.region().equals(region))

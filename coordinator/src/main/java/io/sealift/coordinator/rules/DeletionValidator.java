@@ -34,7 +34,8 @@ public final class DeletionValidator {
     String region =
         RequestFieldValidator.region("region", request.region(), state.regions()).value();
     Image image =
-        new AccountResources(state, account).requireImage(Optional.of(region), request.imageId());
+        new AccountScopedLookup(state, account)
+            .requireImage(Optional.of(region), request.imageId());
     if (image.source().isEmpty()) {
       throw new RefusedException(RefusalReason.NOT_A_COPY, "imageId", image.imageId());
     }
@@ -55,7 +56,7 @@ public final class DeletionValidator {
   public static Image requireDeletableImage(
       ClusterState state, AccountId account, CatalogCommand.DeleteImage request) {
     Image image =
-        new AccountResources(state, account).requireImage(request.region(), request.imageId());
+        new AccountScopedLookup(state, account).requireImage(request.region(), request.imageId());
     requireIdle(state, image);
     requireNotKept(state, image);
     if (!request.force().orElse(false)) {
@@ -130,11 +131,11 @@ public final class DeletionValidator {
     image
         .snapshots()
         .forEach(
-            id -> new AccountResources(state, image.account()).requireNotCopied("imageId", id));
+            id -> new AccountScopedLookup(state, image.account()).requireNotCopied("imageId", id));
   }
 
   private static void requireIdle(ClusterState state, Image image) {
-    AccountResources own = new AccountResources(state, image.account());
+    AccountScopedLookup own = new AccountScopedLookup(state, image.account());
     ImageId id = image.imageId();
     if (image.isBeingCreated()) {
       throw new RefusedException(
@@ -175,7 +176,7 @@ public final class DeletionValidator {
    *     of the image
    */
   public static List<SnapshotId> snapshotsOnlyOf(ClusterState state, Image image) {
-    AccountResources own = new AccountResources(state, image.account());
+    AccountScopedLookup own = new AccountScopedLookup(state, image.account());
     image.snapshots().forEach(id -> own.requireNotCopied("imageId", id));
     return image
         .disks(state)
@@ -193,7 +194,7 @@ public final class DeletionValidator {
    */
   public static Snapshot requireDeletableSnapshot(
       ClusterState state, AccountId account, String id) {
-    AccountResources own = new AccountResources(state, account);
+    AccountScopedLookup own = new AccountScopedLookup(state, account);
     Snapshot snapshot = own.requireSnapshot(id);
     state.images().usingSnapshot(snapshot.snapshotId()).stream()
         .findFirst()

@@ -35,11 +35,16 @@ public record DeltaBaseSelector(ClusterState state) {
   /** The maximum number of versions or snapshots to compare, to bound the time of one decision. */
   private static final int MAX_CANDIDATES = 200;
 
-  /** The minimum fraction of data that a base must share with the new disk. Below it, the savings do not justify indexing the base. */
+  /**
+   * The minimum fraction of data that a base must share with the new disk. Below it, the savings do
+   * not justify indexing the base.
+   */
   private static final double MIN_SHARE = 0.05;
 
   /**
-   * The nearest version of the same image name is the preferred base. Another disk is chosen only if its fraction of matching data is higher by this margin. The margin allows for the sampling error of sketches.
+   * The nearest version of the same image name is the preferred base. Another disk is chosen only
+   * if its fraction of matching data is higher by this margin. The margin allows for the sampling
+   * error of sketches.
    */
   private static final double MARGIN = 0.2;
 
@@ -191,7 +196,9 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Whether a patch may use all of this disk as its base without leaking data. This requires that the sending region has a copy of the disk, and that the source's importer, if any, may read the disk.
+   * Whether a patch may use all of this disk as its base without leaking data. This requires that
+   * the sending region has a copy of the disk, and that the source's importer, if any, may read the
+   * disk.
    */
   private boolean maySearch(TargetCopy target, RegionId sender, Snapshot disk) {
     return maySearch(target.account(), versions(target), sender, disk);

@@ -23,7 +23,7 @@ public final class DiskIds {
   }
 
   /** Returns the snapshot that a disk was imported into. */
-  static Optional<Snapshot> find(AccountResources owned, String diskId) {
+  static Optional<Snapshot> find(AccountScopedLookup owned, String diskId) {
     return diskId.startsWith(PREFIX)
         ? owned
             .snapshot(SnapshotId.PREFIX + diskId.substring(PREFIX.length()))

@@ -13,7 +13,10 @@ import io.sealift.protocol.message.TextSanitizer;
 import java.util.List;
 import java.util.Optional;
 
-/** Validates and enforces holds, which protect an image from deletion while a VM's linked disk needs it. */
+/**
+ * Validates and enforces holds, which protect an image from deletion while a VM's linked disk needs
+ * it.
+ */
 public final class HoldValidator {
   public static final int MAX_FOR_IMAGE = 1_000;
   private static final int MAX_FOR_ACCOUNT = 10_000;
@@ -129,7 +132,9 @@ public final class HoldValidator {
   }
 
   /**
-   * Returns the holds of all linked disks that may read this image. Disks linked to a failed or lost copy read from that copy's source or replacement, so their holds count for those images too.
+   * Returns the holds of all linked disks that may read this image. Disks linked to a failed or
+   * lost copy read from that copy's source or replacement, so their holds count for those images
+   * too.
    */
   public static List<Hold> needing(ClusterState state, Image image) {
     return state
@@ -141,7 +146,10 @@ public final class HoldValidator {
         .toList();
   }
 
-  /** Whether linked disks need any image of the version. Retention then keeps all images of that version. */
+  /**
+   * Whether linked disks need any image of the version. Retention then keeps all images of that
+   * version.
+   */
   public static boolean keeps(ImageVersions named, VersionId version) {
     return named.images(version).anyMatch(image -> !needing(named.state(), image).isEmpty());
   }

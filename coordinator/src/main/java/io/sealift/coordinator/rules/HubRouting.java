@@ -29,7 +29,10 @@ public final class HubRouting {
 
   private HubRouting() {}
 
-  /** Returns the hub between a source and a target. Empty if the target fetches directly from the source. */
+  /**
+   * Returns the hub between a source and a target. Empty if the target fetches directly from the
+   * source.
+   */
   public static Optional<RegionId> between(ClusterState state, RegionId source, RegionId target) {
     return RegionSettings.of(state, target)
         .via()
@@ -37,7 +40,8 @@ public final class HubRouting {
   }
 
   /**
-   * Returns the hub that a job's new target must fetch from, if any. Empty for a repair job, which has already chosen its source.
+   * Returns the hub that a job's new target must fetch from, if any. Empty for a repair job, which
+   * has already chosen its source.
    */
   public static Optional<CopySourceOverride> hop(ClusterState state, CopyJob job, RegionId target) {
     if (job.kind() == JobKind.REPAIR) {
@@ -67,7 +71,9 @@ public final class HubRouting {
     return route;
   }
 
-  /** Whether the target region may fetch directly from the source region, without a hub in between. */
+  /**
+   * Whether the target region may fetch directly from the source region, without a hub in between.
+   */
   public static boolean isDirect(ClusterState state, RegionId source, RegionId target) {
     return between(state, source, target).isEmpty();
   }

@@ -3,11 +3,11 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Status;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Status;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.Version;
@@ -25,7 +25,9 @@ import java.util.Set;
 
 /** Validates requests to change an image's attributes or to share it. */
 public final class ImageChangeValidator {
-  /** The maximum number of accounts that one request can add to or remove from an image's shares. */
+  /**
+   * The maximum number of accounts that one request can add to or remove from an image's shares.
+   */
   public static final int ACCOUNTS_PER_CALL = 10;
 
   private static final List<String> SUPPORT = List.of("supported", "unsupported");
@@ -40,14 +42,14 @@ public final class ImageChangeValidator {
    *     {@code NOT_DEPRECATED}, {@code IMDS_GOES_BACK} or {@code CONFLICT}
    */
   public static CatalogChange modify(ClusterState state, AccountId account, ImageChange change) {
-    AccountResources own = new AccountResources(state, account);
+    AccountScopedLookup own = new AccountScopedLookup(state, account);
     requireWellFormed(change);
     Image image = own.requireImage(Optional.of(change.region()), change.imageId());
     if (image.isBeingCreated()) {
       throw new RefusedException(
           RefusalReason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
     }
-    ImageProfile profile = ImageProfile.of(state, image.imageId());
+    ExtendedImageAttributes profile = ExtendedImageAttributes.of(state, image.imageId());
     if (profile.traits().imdsSupport().equals(Optional.of("v2"))
         && change.imdsSupport().equals(Optional.of("v1"))) {
       throw new RefusedException(RefusalReason.IMDS_GOES_BACK, "imdsSupport");
@@ -86,7 +88,7 @@ public final class ImageChangeValidator {
     String current = image.version().nameId().name();
     boolean followsName =
         image.attributes().name().isEmpty()
-            ? ImageProfile.of(state, image.imageId()).traits().family().isEmpty()
+            ? ExtendedImageAttributes.of(state, image.imageId()).traits().family().isEmpty()
             : current.equals(image.attributes().name());
     Optional<String> other =
         change
@@ -134,7 +136,7 @@ public final class ImageChangeValidator {
   }
 
   private static Status status(
-      ClusterState state, Image image, ImageProfile profile, ImageChange change) {
+      ClusterState state, Image image, ExtendedImageAttributes profile, ImageChange change) {
     if (change.status().isEmpty()) {
       return profile.status();
     }
@@ -152,7 +154,7 @@ public final class ImageChangeValidator {
     return Status.DEPRECATED;
   }
 
-  private static void requireCurrent(Image image, ImageProfile profile) {
+  private static void requireCurrent(Image image, ExtendedImageAttributes profile) {
     if (image.status() != ImageStatus.AVAILABLE || profile.status() == Status.DEPRECATED) {
       throw new RefusedException(
           RefusalReason.IMAGE_NOT_AVAILABLE,
@@ -173,14 +175,14 @@ public final class ImageChangeValidator {
   public static Image checkShare(
       ClusterState state, CatalogPolicy policy, AccountId owner, ShareImage request) {
     Image image =
-        new AccountResources(state, owner)
+        new AccountScopedLookup(state, owner)
             .requireImage(Optional.of(request.region()), request.imageId());
     // Require an available image only when adding shares. Removing shares must always work, or a
     // lost image that is shared could never be deleted.
     if (!request.add().isEmpty()) {
       if (!image.isBeingCreated()) {
         ImageUsabilityValidator.require(state, image);
-        requireCurrent(image, ImageProfile.of(state, image.imageId()));
+        requireCurrent(image, ExtendedImageAttributes.of(state, image.imageId()));
       }
       if (image.keyReference().equals(KeyReference.SERVICE)) {
         throw new RefusedException(RefusalReason.SERVICE_KEY_NOT_SHARED, "addAccounts");

@@ -97,7 +97,7 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
    *     INVALID} for a malformed digest
    */
   public static ImageReference require(ClusterState state, AccountId caller, String text) {
-    return find(state, caller, text).orElseThrow(() -> AccountResources.noImage(text));
+    return find(state, caller, text).orElseThrow(() -> AccountScopedLookup.noImage(text));
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Validates an import request and builds its {@link ImportPlan}. {@link ImportVersionMatcher} decides whether
- * an import needs an upload at all.
+ * Validates an import request and builds its {@link ImportPlan}. {@link ImportVersionMatcher}
+ * decides whether an import needs an upload at all.
  */
 public record ImportRequestValidator(ClusterState state, AccountId account) {
   private static final int MAX_READ_AS = 300;
@@ -46,7 +46,7 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
    */
   public ImportPlan plan(CatalogPolicy policy, ImportRequest request, Optional<SeedImport> seed) {
     RegionId region = requireWellFormed(request);
-    AccountResources own = new AccountResources(state, account);
+    AccountScopedLookup own = new AccountScopedLookup(state, account);
     Image.Attributes attributes =
         new Image.Attributes(
             request.name(),
@@ -75,7 +75,7 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
         region,
         original.map(Image::attributes).orElse(attributes),
         original
-            .map(image -> ImageProfile.of(state, image.imageId()).traits())
+            .map(image -> ExtendedImageAttributes.of(state, image.imageId()).traits())
             .orElseGet(() -> newTraits(request)),
         key,
         disks(request.disks()),
@@ -131,7 +131,9 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     RequestFieldValidator.traits(Traits.NONE.withPlatform(request.platform()));
   }
 
-  /** Validates the request fields that do not depend on the disks, and returns the target region. */
+  /**
+   * Validates the request fields that do not depend on the disks, and returns the target region.
+   */
   RegionId requireWellFormed(ImportRequest request) {
     RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
     RequestFieldValidator.name("name", request.name());
@@ -150,9 +152,12 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     return region;
   }
 
-  /** Returns the encryption key that the request specifies, if any. Refuses the request if that key cannot be used for encryption. */
+  /**
+   * Returns the encryption key that the request specifies, if any. Refuses the request if that key
+   * cannot be used for encryption.
+   */
   Optional<KeyReference> chosenKey(ImportRequest request, RegionId region) {
-    AccountResources own = new AccountResources(state, account);
+    AccountScopedLookup own = new AccountScopedLookup(state, account);
     return request
         .keyId()
         .map(id -> own.requireEncryptingKey("keyId", region, id))
@@ -164,10 +169,11 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the encryption key for a request that names none. A seed import uses the same key as a copy of the version to this region would.
+   * Returns the encryption key for a request that names none. A seed import uses the same key as a
+   * copy of the version to this region would.
    */
   private static KeyReference usualKey(
-      AccountResources own, RegionId region, ImportRequest request, Optional<SeedImport> seed) {
+      AccountScopedLookup own, RegionId region, ImportRequest request, Optional<SeedImport> seed) {
     return seed.flatMap(SeedImport::replaced)
         .filter(Image::isBeingCreated)
         .map(Image::keyReference)

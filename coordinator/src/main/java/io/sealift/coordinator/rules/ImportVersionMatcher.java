@@ -68,7 +68,7 @@ public final class ImportVersionMatcher {
    * @throws RefusedException with {@code CONFLICT} for a withdrawn build, disks that are not the
    *     version that the request demands, and boot facts that contradict the files.
    */
-  public ImportVerdict verdict() {
+  public ImportVersionMatch verdict() {
     if (request.disks().isEmpty()) {
       return ofUnreadFile();
     }
@@ -78,26 +78,26 @@ public final class ImportVersionMatcher {
     Optional<SeedImport> seed =
         equal.flatMap(version -> SeedImport.of(named, version, region, isInScope));
     List<Image> running = runningImports(build, seed);
-    ImportVerdict verdict =
+    ImportVersionMatch verdict =
         running.stream()
             .filter(image -> canContinue(image, seed))
             .findFirst()
-            .map(image -> ImportVerdict.of(Outcome.CONTINUES, image))
+            .map(image -> ImportVersionMatch.of(Outcome.CONTINUES, image))
             .orElseGet(() -> ofFinished(equal, seed).withRivals(running));
     requireDemandedVersion(verdict);
     return withBootFacts(verdict);
   }
 
-  private ImportVerdict ofFinished(Optional<VersionId> equal, Optional<SeedImport> seed) {
+  private ImportVersionMatch ofFinished(Optional<VersionId> equal, Optional<SeedImport> seed) {
     if (equal.isEmpty()) {
-      return ImportVerdict.of(Outcome.NEW_VERSION);
+      return ImportVersionMatch.of(Outcome.NEW_VERSION);
     }
-    return seed.map(ImportVerdict::filling)
+    return seed.map(ImportVersionMatch::filling)
         .or(() -> unchanged(equal.get()))
         .map(verdict -> verdict.withNotice(olderThanNewest(equal.get())))
         .orElseGet(
             () ->
-                ImportVerdict.of(Outcome.NEW_VERSION)
+                ImportVersionMatch.of(Outcome.NEW_VERSION)
                     .withNotice(
                         Optional.of(
                             "this build equals %s, but this access key cannot copy it, so a new version is imported"
@@ -108,10 +108,10 @@ public final class ImportVersionMatcher {
    * Decides an import from the file's checksum or digest alone, so that the client need not
    * download a known file. If that is not enough, asks the client for the disks' digests.
    */
-  private ImportVerdict ofUnreadFile() {
+  private ImportVersionMatch ofUnreadFile() {
     if (request.version().isPresent()) {
       // A request with a version number is a seed import, which must upload the local file.
-      return ImportVerdict.of(Outcome.DISKS_NEEDED);
+      return ImportVersionMatch.of(Outcome.DISKS_NEEDED);
     }
     Optional<Build> build = request.digest().or(this::digestOfSameFile).map(request::build);
     build.ifPresent(
@@ -122,10 +122,13 @@ public final class ImportVersionMatcher {
             version ->
                 named.in(version, region).filter(ImportVersionMatcher::isRunningImport).isEmpty())
         .flatMap(this::unchanged)
-        .orElse(ImportVerdict.of(Outcome.DISKS_NEEDED));
+        .orElse(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
   }
 
-  /** Returns the digest of a version that was imported from a file with the same checksum. Only the newest version and withdrawn versions are searched. */
+  /**
+   * Returns the digest of a version that was imported from a file with the same checksum. Only the
+   * newest version and withdrawn versions are searched.
+   */
   private Optional<ImageDigest> digestOfSameFile() {
     Stream<Version> withdrawn =
         ImageNameRecord.of(state, named.id()).withdrawn().stream()
@@ -170,7 +173,9 @@ public final class ImportVersionMatcher {
    * Returns an existing version that has the same build and a usable image. Ignores images with a
    * reported digest mismatch, so that an import can replace a forged image.
    *
-   * <p>In the region where the newest version was imported, only the newest version can match. Importing an old build there creates a new version, which lets a CI job revert a change. In other regions any version can match, because shipping a disk to a site may take days.
+   * <p>In the region where the newest version was imported, only the newest version can match.
+   * Importing an old build there creates a new version, which lets a CI job revert a change. In
+   * other regions any version can match, because shipping a disk to a site may take days.
    */
   private Optional<VersionId> equalVersion(Build wanted) {
     boolean isHome =
@@ -216,7 +221,9 @@ public final class ImportVersionMatcher {
   }
 
   /**
-   * Whether the image has the wanted build. For an unsigned version, all boot facts are compared, even those that the request omits. Otherwise an attacker with a stolen access key could plant boot facts that a publisher later signs unknowingly.
+   * Whether the image has the wanted build. For an unsigned version, all boot facts are compared,
+   * even those that the request omits. Otherwise an attacker with a stolen access key could plant
+   * boot facts that a publisher later signs unknowingly.
    */
   private boolean isBuildOf(Image image, Build wanted) {
     return image
@@ -233,7 +240,10 @@ public final class ImportVersionMatcher {
     return image.isBeingCreated() && image.onlyClaimsDigest();
   }
 
-  /** Whether the request can resume this running import. A seed import can be resumed even with a different label or file. */
+  /**
+   * Whether the request can resume this running import. A seed import can be resumed even with a
+   * different label or file.
+   */
   private boolean canContinue(Image image, Optional<SeedImport> seed) {
     Version version = Version.of(state, image.version());
     boolean fills = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
@@ -250,13 +260,13 @@ public final class ImportVersionMatcher {
   }
 
   /**
-   * Returns the verdict for an import that matches an existing version: either the region is up to date, or the version must be copied there. {@link
-   * CopyRequestValidator} refuses that copy if the region's image uses another key, or cannot be
-   * used.
+   * Returns the verdict for an import that matches an existing version: either the region is up to
+   * date, or the version must be copied there. {@link CopyRequestValidator} refuses that copy if
+   * the region's image uses another key, or cannot be used.
    *
    * @return empty if the access key may read no image of the version
    */
-  private Optional<ImportVerdict> unchanged(VersionId version) {
+  private Optional<ImportVersionMatch> unchanged(VersionId version) {
     return readableImages(version)
         .min(
             Comparator.<Image, Boolean>comparing(image -> !image.region().equals(region))
@@ -264,7 +274,7 @@ public final class ImportVersionMatcher {
                 .thenComparing(image -> RegionAbsence.of(state, image.region()).isPresent()))
         .map(
             image ->
-                ImportVerdict.of(
+                ImportVersionMatch.of(
                     image.region().equals(region) && hasWantedKey(image)
                         ? Outcome.UP_TO_DATE
                         : Outcome.COPIES,
@@ -280,8 +290,11 @@ public final class ImportVersionMatcher {
         .filter(image -> complete.contains(ImageStatusResolver.of(state, image)));
   }
 
-  /** Checks the import's boot facts. If they conflict with those of a finished version with the same content, the verdict gets a warning and the import is not refused. */
-  private ImportVerdict withBootFacts(ImportVerdict verdict) {
+  /**
+   * Checks the import's boot facts. If they conflict with those of a finished version with the same
+   * content, the verdict gets a warning and the import is not refused.
+   */
+  private ImportVersionMatch withBootFacts(ImportVersionMatch verdict) {
     BootFactsResolver machine = new BootFactsResolver(request);
     machine.requireTypedModeFits();
     Optional<Image> same = verdict.image().or(() -> verdict.seed().map(SeedImport::original));
@@ -306,7 +319,9 @@ public final class ImportVersionMatcher {
   }
 
   /**
-   * Returns the newest finished version, skipping unsigned ones. An unsigned version may come from a stolen access key. If it counted, re-importing an unchanged build would create a new version, and retention would delete older ones.
+   * Returns the newest finished version, skipping unsigned ones. An unsigned version may come from
+   * a stolen access key. If it counted, re-importing an unchanged build would create a new version,
+   * and retention would delete older ones.
    */
   private Optional<Version> newestFinished() {
     return named
@@ -315,7 +330,7 @@ public final class ImportVersionMatcher {
         .findFirst();
   }
 
-  private void requireDemandedVersion(ImportVerdict verdict) {
+  private void requireDemandedVersion(ImportVersionMatch verdict) {
     Optional<Integer> equal = verdict.version().map(VersionId::number);
     if (request.version().isPresent() && !request.version().equals(equal)) {
       String found =
@@ -333,7 +348,7 @@ public final class ImportVersionMatcher {
   }
 
   /** Returns what a publisher must sign for this import. Empty while its disks are not known. */
-  public Optional<PublisherStatement> statement(ImportVerdict verdict) {
+  public Optional<PublisherStatement> statement(ImportVersionMatch verdict) {
     if (verdict.outcome() == Outcome.NEW_VERSION) {
       return Optional.of(
           VersionNumbering.next(state, named.id())
@@ -347,7 +362,7 @@ public final class ImportVersionMatcher {
 
   /** Returns the response to a dry run of the import, including the statement to sign. */
   public ImportAnswer check() {
-    ImportVerdict verdict = verdict();
+    ImportVersionMatch verdict = verdict();
     return answer(verdict).withToSign(statement(verdict).map(this::toSign));
   }
 
@@ -361,7 +376,7 @@ public final class ImportVersionMatcher {
   }
 
   /** Converts the verdict to the API's response, leaving the fields about the job empty. */
-  public ImportAnswer answer(ImportVerdict verdict) {
+  public ImportAnswer answer(ImportVersionMatch verdict) {
     return new ImportAnswer(
         OpenEnum.of(verdict.outcome()),
         request.name(),
@@ -374,7 +389,10 @@ public final class ImportVersionMatcher {
         Optional.empty());
   }
 
-  /** Returns the unfinished imports of this image name in the region, except the import of version {@code own}. */
+  /**
+   * Returns the unfinished imports of this image name in the region, except the import of version
+   * {@code own}.
+   */
   public List<UnfinishedImport> unfinished(Optional<VersionId> own) {
     return named
         .newestFirst()

@@ -39,7 +39,7 @@ public final class JoinTokenValidator {
    */
   public static JoinTokens createToken(
       ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
-    new AccountResources(state, caller).requireAdministrator();
+    new AccountScopedLookup(state, caller).requireAdministrator();
     RegionId region = RequestFieldValidator.region("region", create.region(), state.regions());
     long seconds = create.expiresInSeconds().orElse(VALID.toSeconds());
     if (seconds < 1 || seconds > VALID.toSeconds()) {
@@ -68,7 +68,8 @@ public final class JoinTokenValidator {
   }
 
   /**
-   * Returns the records that change when a machine uses a join token. Using the token again changes nothing, so each token creates at most one access key.
+   * Returns the records that change when a machine uses a join token. Using the token again changes
+   * nothing, so each token creates at most one access key.
    *
    * @throws RefusedException as {@link #requireValidToken} does, or with {@code CONFLICT} if the
    *     token's account is disabled or has too many access keys

@@ -50,7 +50,8 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Infers the account from the joined machines' access keys. This fallback is needed because Sealift 0.1.0 dropped the join tokens during a restore.
+   * Infers the account from the joined machines' access keys. This fallback is needed because
+   * Sealift 0.1.0 dropped the join tokens during a restore.
    */
   private Optional<AccountId> accountOfKeys() {
     // If the region's machine was replaced, include disabled access keys, because the replacement
@@ -140,7 +141,8 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Disables the joined machines' access keys. Also removes their suspension records, so that confirming a restore does not enable the keys again.
+   * Disables the joined machines' access keys. Also removes their suspension records, so that
+   * confirming a restore does not enable the keys again.
    */
   public CatalogChange disable() {
     List<Entity> accounts = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.sealift.coordinator.command.CatalogCommand.ExistingAlias;
 import io.sealift.coordinator.command.CatalogCommand.ProtectKey;
 import io.sealift.coordinator.command.CatalogCommand.PutAlias;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
@@ -40,10 +40,10 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
   public CatalogChange put(PutAlias request) {
     requireForm(request.alias());
     KeyDescription key =
-        new AccountResources(state, account)
+        new AccountScopedLookup(state, account)
             .key(request.keyId())
             .filter(found -> found.region().value().equals(request.region()))
-            .orElseThrow(() -> AccountResources.noKey("keyId", request.keyId()));
+            .orElseThrow(() -> AccountScopedLookup.noKey("keyId", request.keyId()));
     KeyAlias alias = new KeyAlias(key.region(), account, request.alias(), key.keyId());
     boolean exists = state.find(alias.key()).isPresent();
     if (exists && request.existing() == ExistingAlias.REFUSED) {
@@ -92,15 +92,15 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the command that creates the alias {@code name} for an existing key, for example after a
-   * rebuild has found the key. Empty if the key has this name already.
+   * Returns the command that creates the alias {@code name} for an existing key, for example after
+   * a rebuild has found the key. Empty if the key has this name already.
    *
    * @throws RefusedException with {@code NOT_FOUND} for an unknown key, with {@code CONFLICT} if
    *     the key has another name, or as {@link #named} does
    */
   public Optional<PutAlias> naming(KeyId id, String name) {
     KeyDescription key =
-        new AccountResources(state, account)
+        new AccountScopedLookup(state, account)
             .key(id.value())
             .orElseThrow(() -> RefusedException.notFound("keyId", "there is no key " + id));
     if (state.references().aliasesOf(id).isEmpty()) {
@@ -148,7 +148,7 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
     }
     // Another change must not be running, because it may schedule the key's deletion.
     requireNoRunningChange(state, key.keyId());
-    KeyProfile old = KeyProfile.of(state, key.keyId());
+    KeyAttributes old = KeyAttributes.of(state, key.keyId());
     return CatalogChange.of(
         request.keyId(), old.withProtection(request.deletionProtected(), request.description()));
   }
@@ -161,17 +161,19 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
   public CatalogChange keepIntervalText(CatalogCommand.KeepIntervalText request) {
     KeyId keyId = owned(request.keyId()).keyId();
     return CatalogChange.of(
-        request.keyId(), KeyProfile.of(state, keyId).withIntervalText(Optional.of(request.text())));
+        request.keyId(),
+        KeyAttributes.of(state, keyId).withIntervalText(Optional.of(request.text())));
   }
 
   private KeyDescription owned(String keyId) {
-    return new AccountResources(state, account)
+    return new AccountScopedLookup(state, account)
         .key(keyId)
-        .orElseThrow(() -> AccountResources.noKey("keyId", keyId));
+        .orElseThrow(() -> AccountScopedLookup.noKey("keyId", keyId));
   }
 
   /**
-   * Refuses a change to a key while another change to it is running, because agents could apply and report the two changes in either order.
+   * Refuses a change to a key while another change to it is running, because agents could apply and
+   * report the two changes in either order.
    *
    * @throws RefusedException with {@code CONFLICT}
    */

@@ -20,7 +20,8 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   private static final int MAX_CHARACTERS = 131_072;
 
   /**
-   * The maximum size of one account's keys in the key ring file. It is limited because a key ring backup holds only 540 KiB. The next two constants estimate the sizes in that file.
+   * The maximum size of one account's keys in the key ring file. It is limited because a key ring
+   * backup holds only 540 KiB. The next two constants estimate the sizes in that file.
    */
   private static final int MAX_BYTES = 400 << 10;
 
@@ -55,7 +56,8 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   }
 
   /**
-   * Refuses the request if the account's keys are already close to the size limit of a key ring backup.
+   * Refuses the request if the account's keys are already close to the size limit of a key ring
+   * backup.
    *
    * @throws RefusedException with {@code FORBIDDEN}
    */

@@ -2,7 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -17,7 +17,8 @@ public final class OperationValidator {
   private static final String FIELD = "operationId";
 
   /**
-   * The maximum number of unfinished verifications per account and region. It keeps one account from filling the queue that all accounts share.
+   * The maximum number of unfinished verifications per account and region. It keeps one account
+   * from filling the queue that all accounts share.
    */
   private static final int MAX_VERIFICATIONS = 50;
 
@@ -92,7 +93,8 @@ public final class OperationValidator {
       if (rebuild.automatic() || Restore.awaitsComparison(state, operation.region())) {
         return Optional.of("the region's recovery needs this rebuild");
       }
-      if (rebuild.effect() == Operation.Effect.ADD && !rebuild.tally().equals(RebuildTally.NONE)) {
+      if (rebuild.effect() == Operation.Effect.ADD
+          && !rebuild.tally().equals(RebuildProgress.NONE)) {
         return Optional.of("it has already added some images or keys");
       }
     }

@@ -16,7 +16,8 @@ import java.util.Optional;
 /** Verifies publishers' signatures, and limits how many a version stores. Has no side effects. */
 public record PublisherSignatureValidator(ImageVersions named) {
   /**
-   * The maximum number of signatures per version. Every site downloads all signatures, so the limit keeps an attacker with a stolen key from flooding the sites.
+   * The maximum number of signatures per version. Every site downloads all signatures, so the limit
+   * keeps an attacker with a stolen key from flooding the sites.
    */
   static final int MOST_SIGNATURES = 8;
 

@@ -79,7 +79,7 @@ public final class QuotaValidator {
    *     UNKNOWN_REGION}, or with {@code INVALID} for a negative quota
    */
   public static void requireValid(ClusterState state, AccountId caller, Command.SetQuota wanted) {
-    new AccountResources(state, caller).requireAdministrator();
+    new AccountScopedLookup(state, caller).requireAdministrator();
     if (state.account(wanted.account()).isEmpty()) {
       throw new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, "accountId", wanted.account());
     }

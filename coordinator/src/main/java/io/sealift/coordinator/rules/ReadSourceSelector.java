@@ -63,7 +63,8 @@ public final class ReadSourceSelector {
   }
 
   /**
-   * Returns why a site must not serve a finished image. Store and key ring outages are ignored, because the site notices their end before the journal does.
+   * Returns why a site must not serve a finished image. Store and key ring outages are ignored,
+   * because the site notices their end before the journal does.
    */
   public static Optional<Refusal> refusalAtSite(ClusterState state, Image image) {
     try {

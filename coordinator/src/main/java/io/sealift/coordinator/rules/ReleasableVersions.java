@@ -9,12 +9,13 @@ import io.sealift.model.RegionId;
 import java.util.List;
 
 /**
- * Finds the versions that are fully replicated, and so can be released under a replication rule. The engine and dry runs share this
- * code.
+ * Finds the versions that are fully replicated, and so can be released under a replication rule.
+ * The engine and dry runs share this code.
  */
 public record ReleasableVersions(ImageVersions named, ReplicationRule rule) {
   /**
-   * Returns the unreleased versions that are newer than {@code latest} and present in all required regions, newest first.
+   * Returns the unreleased versions that are newer than {@code latest} and present in all required
+   * regions, newest first.
    */
   public List<Version> complete() {
     List<RegionId> awaited = AwaitedRegions.of(named.state(), rule);
@@ -27,7 +28,10 @@ public record ReleasableVersions(ImageVersions named, ReplicationRule rule) {
         .toList();
   }
 
-  /** Whether a version is released automatically once all required regions have it. False if the replication rule requires manual releases, or a restore awaits confirmation. */
+  /**
+   * Whether a version is released automatically once all required regions have it. False if the
+   * replication rule requires manual releases, or a restore awaits confirmation.
+   */
   public boolean isAutomatic() {
     return !rule.manual() && !UnconfirmedImageName.isHeld(named.state(), named.id());
   }

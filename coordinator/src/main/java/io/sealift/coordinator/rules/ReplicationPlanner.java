@@ -97,7 +97,10 @@ public record ReplicationPlanner(
     return named.state();
   }
 
-  /** Returns the regions that cannot get the version until a user acts, each with the reason, in the given order. */
+  /**
+   * Returns the regions that cannot get the version until a user acts, each with the reason, in the
+   * given order.
+   */
   public Map<RegionId, Blocked> stuckRegions(VersionId version, List<RegionId> regions) {
     Map<RegionId, Blocked> stuck = new TreeMap<>();
     for (RegionId region : regions) {
@@ -142,7 +145,10 @@ public record ReplicationPlanner(
             + waitEnd(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
   }
 
-  /** If the region or its hub is offline, returns the time after which versions are released without waiting for the region. */
+  /**
+   * If the region or its hub is offline, returns the time after which versions are released without
+   * waiting for the region.
+   */
   public Optional<Instant> waitEnd(RegionId region) {
     return longestAbsence(region)
         .map(absence -> ClockReading.timeOfDay(state(), absence.since()))
@@ -246,7 +252,9 @@ public record ReplicationPlanner(
     return start;
   }
 
-  /** Returns the version's images that can currently serve as the source of a copy, oldest first. */
+  /**
+   * Returns the version's images that can currently serve as the source of a copy, oldest first.
+   */
   public List<Image> sources(VersionId version) {
     return usable(version)
         .filter(image -> hasAgent.test(image.region()))

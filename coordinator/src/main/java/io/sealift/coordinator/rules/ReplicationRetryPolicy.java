@@ -25,7 +25,10 @@ public final class ReplicationRetryPolicy {
         .isPresent();
   }
 
-  /** Whether the job is a cancelled single-region copy that the account's replication rule still requires. */
+  /**
+   * Whether the job is a cancelled single-region copy that the account's replication rule still
+   * requires.
+   */
   public static boolean isWanted(ClusterState state, CopyJob job) {
     return job.state() == JobState.CANCELLED
         && job.kind() == JobKind.COPY

@@ -31,7 +31,8 @@ public record ReplicationRuleValidator(
   private static final Duration MAX_TIME = Duration.ofDays(366);
 
   /**
-   * Validates the request, and returns the image name's record with the updated replication rule. Fields that the request leaves out keep their values.
+   * Validates the request, and returns the image name's record with the updated replication rule.
+   * Fields that the request leaves out keep their values.
    *
    * @throws RefusedException if the name, a region or a key is unknown or unusable, with {@code
    *     INVALID} for a bad value or a missing hub, or with {@code FORBIDDEN} for a transfer mode
@@ -131,7 +132,10 @@ public record ReplicationRuleValidator(
         .toList();
   }
 
-  /** Rejects the replication rule if its transfer mode is forbidden on any link that its copies may use. */
+  /**
+   * Rejects the replication rule if its transfer mode is forbidden on any link that its copies may
+   * use.
+   */
   private void requireTransfer(ImageVersions named, ReplicationRule rule) {
     List<RegionId> sources =
         named
@@ -147,7 +151,9 @@ public record ReplicationRuleValidator(
     }
   }
 
-  /** Rejects the replication rule if the region's hub would not receive the versions. The hub must be covered by the rule, or be the region into which the versions are imported.
+  /**
+   * Rejects the replication rule if the region's hub would not receive the versions. The hub must
+   * be covered by the rule, or be the region into which the versions are imported.
    */
   private void requireHub(
       ImageVersions named, RegionId region, Predicate<RegionId> isCovered, RuleChange request) {
@@ -196,7 +202,7 @@ public record ReplicationRuleValidator(
                   named ->
                       List.of(before.value(), KeyDisplayNames.nameOf(state, before)).contains(named)
                           ? before
-                          : new AccountResources(state, account)
+                          : new AccountScopedLookup(state, account)
                               .requireKey(field + ".keyId", region, named))
               .orElse(before);
       if (targets.put(region, new Target(region, key)) != null) {

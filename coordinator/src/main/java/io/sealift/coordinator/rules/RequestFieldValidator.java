@@ -1,6 +1,6 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;

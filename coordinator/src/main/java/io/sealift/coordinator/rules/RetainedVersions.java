@@ -36,17 +36,23 @@ public record RetainedVersions(
    *
    * @param wanted the versions to keep, in copy order: the latest, the candidate, then from new to
    *     old
-   * @param spared old versions that are neither copied nor deleted. They would normally expire, but their successors were imported with a possibly stolen access key
+   * @param spared old versions that are neither copied nor deleted. They would normally expire, but
+   *     their successors were imported with a possibly stolen access key
    */
   public record RetentionSets(
       Set<VersionId> wanted, Set<VersionId> expired, Set<VersionId> spared) {}
 
-  /** Computes which versions the rule retains: the newest released versions, all versions newer than {@code latest}, and pinned versions. */
+  /**
+   * Computes which versions the rule retains: the newest released versions, all versions newer than
+   * {@code latest}, and pinned versions.
+   */
   public static RetainedVersions of(ImageVersions named, ReplicationRule rule) {
     return of(named, rule, named::isReleased);
   }
 
-  /** Computes the retained versions, using {@code isReleased} to decide which versions count as released. This previews the effect of a release.
+  /**
+   * Computes the retained versions, using {@code isReleased} to decide which versions count as
+   * released. This previews the effect of a release.
    */
   public static RetainedVersions of(
       ImageVersions named, ReplicationRule rule, Predicate<Version> isReleased) {
@@ -149,7 +155,10 @@ public record RetainedVersions(
     return named.images(version).allMatch(this::isExpired);
   }
 
-  /** Returns the reason why retention must keep this image although its version has expired, or empty if the image may be deleted. */
+  /**
+   * Returns the reason why retention must keep this image although its version has expired, or
+   * empty if the image may be deleted.
+   */
   public static Optional<String> protection(ImageVersions named, Image image) {
     if (Restore.awaitsComparison(named.state(), image.region())) {
       return Optional.of(Restore.WAITS);
@@ -187,7 +196,12 @@ public record RetainedVersions(
         && advancesRegion(named, image);
   }
 
-  /** Whether this image is newer than everything usable that its region has of the same name. <p>A released image is compared only with released versions. For an unreleased image, the result is false unless the replication rule covers the region. It is always false for a withdrawn or unsigned version.
+  /**
+   * Whether this image is newer than everything usable that its region has of the same name.
+   *
+   * <p>A released image is compared only with released versions. For an unreleased image, the
+   * result is false unless the replication rule covers the region. It is always false for a
+   * withdrawn or unsigned version.
    */
   public static boolean advancesRegion(ImageVersions named, Image image) {
     Version own = Version.of(named.state(), image.version());

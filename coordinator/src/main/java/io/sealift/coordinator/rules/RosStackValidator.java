@@ -51,7 +51,8 @@ public record RosStackValidator(ClusterState state, AccountId account) {
           "the account has %d stacks, which is the limit; delete one and wait 15 minutes"
               .formatted(MAX_STACKS));
     }
-    new AccountResources(state, account).requireGroup("ResourceGroupId", request.resourceGroup());
+    new AccountScopedLookup(state, account)
+        .requireGroup("ResourceGroupId", request.resourceGroup());
   }
 
   private static void requireWellFormed(StackRequest request) {

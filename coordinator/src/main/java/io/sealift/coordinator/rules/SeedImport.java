@@ -14,13 +14,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** An import that uploads an existing version directly into a region, to avoid copying it over the network from another region.
+/**
+ * An import that uploads an existing version directly into a region, to avoid copying it over the
+ * network from another region.
  *
  * @param original an existing image of the version; see {@link #originals}
  * @param replaced the region's running, failed or lost image of the version
  */
 public record SeedImport(Image original, Optional<Image> replaced) {
-  /** Plans a seed import of the version into the region. Returns empty if the region already has the version, or if seeding is not allowed.
+  /**
+   * Plans a seed import of the version into the region. Returns empty if the region already has the
+   * version, or if seeding is not allowed.
    *
    * @param isInScope whether the scope of the importing access key covers an image
    */
@@ -48,7 +52,9 @@ public record SeedImport(Image original, Optional<Image> replaced) {
         .map(original -> new SeedImport(original, here));
   }
 
-  /** Returns the version's usable images. If there are none, returns its lost and damaged images, because their records still hold the digest.
+  /**
+   * Returns the version's usable images. If there are none, returns its lost and damaged images,
+   * because their records still hold the digest.
    */
   static Stream<Image> originals(ImageVersions named, VersionId version) {
     return named.images(version).anyMatch(named::isUsable)
@@ -58,7 +64,12 @@ public record SeedImport(Image original, Optional<Image> replaced) {
             .filter(image -> image.isFinished() && image.status() != ImageStatus.AVAILABLE);
   }
 
-  /** Returns the region's old image if it can be deleted as soon as the seed import starts. <p>A lost image must stay until the import completes if the version has no usable image elsewhere. Without it, cancelling the import could delete the version, its signatures and its replication rule.
+  /**
+   * Returns the region's old image if it can be deleted as soon as the seed import starts.
+   *
+   * <p>A lost image must stay until the import completes if the version has no usable image
+   * elsewhere. Without it, cancelling the import could delete the version, its signatures and its
+   * replication rule.
    */
   public Optional<Image> replacedAtOnce() {
     return replaced.filter(old -> !old.isFinished() || original.status() == ImageStatus.AVAILABLE);

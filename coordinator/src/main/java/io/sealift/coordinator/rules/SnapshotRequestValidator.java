@@ -4,7 +4,7 @@ import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.command.CatalogCommand.ModifySnapshot;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.RefusalReason;
@@ -26,7 +26,7 @@ public record SnapshotRequestValidator(ClusterState state, AccountId account) {
    */
   public CopyPlan create(CreateSnapshotRequest request) {
     requireWellFormed(request);
-    AccountResources own = new AccountResources(state, account);
+    AccountScopedLookup own = new AccountScopedLookup(state, account);
     Snapshot disk =
         DiskIds.find(own, request.diskId())
             .orElseThrow(
@@ -68,12 +68,13 @@ public record SnapshotRequestValidator(ClusterState state, AccountId account) {
    * @throws RefusedException with {@code NO_SUCH_SNAPSHOT}, or for a malformed field
    */
   public CatalogChange modify(ModifySnapshot change) {
-    Snapshot snapshot = new AccountResources(state, account).requireSnapshot(change.snapshotId());
+    Snapshot snapshot =
+        new AccountScopedLookup(state, account).requireSnapshot(change.snapshotId());
     change.name().ifPresent(name -> RequestFieldValidator.name("name", name));
     RequestFieldValidator.description("description", change.description());
     Optional<Integer> days = change.retentionDays().filter(wanted -> wanted != 0);
     RequestFieldValidator.retention("retentionDays", days);
-    SnapshotProfile old = SnapshotProfile.of(state, snapshot.snapshotId());
+    SnapshotAttributes old = SnapshotAttributes.of(state, snapshot.snapshotId());
     return CatalogChange.of(
         change.snapshotId(),
         snapshot.withName(change.name().orElse(snapshot.name())),

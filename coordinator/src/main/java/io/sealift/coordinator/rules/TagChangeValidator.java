@@ -6,10 +6,10 @@ import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
@@ -35,12 +35,12 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
     RequestFieldValidator.addedTags("tags", request.tags());
     List<Entity> changed = new ArrayList<>();
     for (String id : request.ids()) {
-      changed.add(tagged(new AccountResources(state, account), request, id));
+      changed.add(tagged(new AccountScopedLookup(state, account), request, id));
     }
     return new CatalogChange(request.resource().name(), changed, List.of());
   }
 
-  private static Entity tagged(AccountResources own, ChangeTags request, String id) {
+  private static Entity tagged(AccountScopedLookup own, ChangeTags request, String id) {
     return switch (request.resource()) {
       case IMAGE -> {
         Image image = image(own, request.region(), id);
@@ -48,14 +48,14 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
         yield image.withAttributes(old.withTags(tags(old.tags(), request)));
       }
       case SNAPSHOT -> {
-        SnapshotProfile profile = snapshot(own, request.region(), id);
+        SnapshotAttributes profile = snapshot(own, request.region(), id);
         yield profile.withTags(tags(profile.tags(), request));
       }
       case KEY -> {
         if (own.key(id).isEmpty()) {
-          throw AccountResources.noKey("keyId", id);
+          throw AccountScopedLookup.noKey("keyId", id);
         }
-        KeyProfile old = KeyProfile.of(own.state(), new KeyId(id));
+        KeyAttributes old = KeyAttributes.of(own.state(), new KeyId(id));
         yield old.withTags(tags(old.tags(), request));
       }
       case STACK -> {
@@ -66,19 +66,19 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
     };
   }
 
-  private static Image image(AccountResources own, Optional<String> region, String id) {
+  private static Image image(AccountScopedLookup own, Optional<String> region, String id) {
     return own.image(id)
         .filter(found -> isIn(region, found.region()))
         .orElseThrow(
             () -> new RefusedException(RefusalReason.NO_SUCH_RESOURCE, "imageId", "image " + id));
   }
 
-  private static SnapshotProfile snapshot(
-      AccountResources own, Optional<String> region, String id) {
+  private static SnapshotAttributes snapshot(
+      AccountScopedLookup own, Optional<String> region, String id) {
     return own.snapshot(id)
         .filter(found -> isIn(region, found.region()))
         .map(Snapshot::snapshotId)
-        .map(found -> SnapshotProfile.of(own.state(), found))
+        .map(found -> SnapshotAttributes.of(own.state(), found))
         .orElseThrow(
             () ->
                 new RefusedException(
@@ -105,7 +105,7 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
    *     SAME_GROUP}
    */
   public CatalogChange join(JoinGroup request) {
-    AccountResources own = new AccountResources(state, account);
+    AccountScopedLookup own = new AccountScopedLookup(state, account);
     Optional<String> group = Optional.of(request.groupId());
     own.requireGroup("resourceGroup", group);
     Optional<String> region = Optional.of(request.region());
@@ -115,7 +115,7 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
       requireAnother(old.resourceGroup(), group);
       return CatalogChange.of(request.id(), image.withAttributes(old.withResourceGroup(group)));
     }
-    SnapshotProfile profile = snapshot(own, region, request.id());
+    SnapshotAttributes profile = snapshot(own, region, request.id());
     requireAnother(profile.resourceGroup(), group);
     return CatalogChange.of(request.id(), profile.withResourceGroup(group));
   }

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HighestUsedVersion;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
@@ -73,7 +73,10 @@ public final class VersionNumbering {
         && !state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
   }
 
-  /** Whether every region's store has been read completely since the restore. Returns false for a confirmed restore, because its {@link Restore} record would have been removed once all regions were compared.
+  /**
+   * Whether every region's store has been read completely since the restore. Returns false for a
+   * confirmed restore, because its {@link Restore} record would have been removed once all regions
+   * were compared.
    */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()
@@ -84,7 +87,12 @@ public final class VersionNumbering {
         && state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
   }
 
-  /** Chooses the version for an image that is copied to another name. <p>If that name's newest version has the same build, it is reused. An older version with the same build is reused if the target regions are still behind it, so that users can copy a series of images to one region after another. Otherwise a new version is assigned.
+  /**
+   * Chooses the version for an image that is copied to another name.
+   *
+   * <p>If that name's newest version has the same build, it is reused. An older version with the
+   * same build is reused if the target regions are still behind it, so that users can copy a series
+   * of images to one region after another. Otherwise a new version is assigned.
    */
   static VersionId under(
       ClusterState state, ImageNameId id, Image content, List<RegionId> targets) {
@@ -123,7 +131,9 @@ public final class VersionNumbering {
         .orElseGet(() -> next(state, id));
   }
 
-  /** Returns {@code wanted}, or a new version number if the region already has an image of that version.
+  /**
+   * Returns {@code wanted}, or a new version number if the region already has an image of that
+   * version.
    */
   static VersionId freeIn(ClusterState state, VersionId wanted, RegionId region) {
     return new ImageVersions(state, wanted.nameId()).in(wanted, region).isEmpty()
@@ -131,10 +141,15 @@ public final class VersionNumbering {
         : next(state, wanted.nameId());
   }
 
-  /** Returns the next version for an image that is created through the ECS API. Empty if the image has neither an image family nor a name.
+  /**
+   * Returns the next version for an image that is created through the ECS API. Empty if the image
+   * has neither an image family nor a name.
    */
   static Optional<VersionId> next(
-      ClusterState state, AccountId account, ImageProfile.Traits traits, Optional<String> name) {
+      ClusterState state,
+      AccountId account,
+      ExtendedImageAttributes.Traits traits,
+      Optional<String> name) {
     return traits
         .family()
         .or(() -> name)

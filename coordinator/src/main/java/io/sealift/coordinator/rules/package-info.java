@@ -1,4 +1,6 @@
-/** The validation rules for images, copies, snapshots, keys, tags, accounts and stacks. All APIs share them.
+/**
+ * The validation rules for images, copies, snapshots, keys, tags, accounts and stacks. All APIs
+ * share them.
  *
  * <p>The rules are pure functions of the cluster state and a request, like the validation in
  * Kubernetes' admission control. A rule returns a plan or the changed records, or throws {@code

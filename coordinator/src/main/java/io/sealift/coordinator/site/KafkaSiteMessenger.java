@@ -1,14 +1,14 @@
 package io.sealift.coordinator.site;
 
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.backup.ClusterBackups;
-import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.backup.ClusterBackupService;
+import io.sealift.coordinator.engine.DecisionEngine;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.ClockStepSafeClient;
+import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the {@link ViewPublisher} and the roll calls, and writes their messages to Kafka. */
-public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoCloseable {
+public final class KafkaSiteMessenger implements ViewPublisher.StateSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaSiteMessenger.class);
   private static final Duration STEP = Duration.ofMillis(50);
 
@@ -52,15 +52,15 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
   private final BackgroundScheduler thread = new BackgroundScheduler("site-views");
   private final BackgroundScheduler calling = new BackgroundScheduler("roll-calls");
-  private final ClockStepSafeClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockJumpSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
   private final JournalFollower followed;
-  private final JobEngine engine;
+  private final DecisionEngine engine;
 
-  public KafkaSiteMessenger(KafkaSettings kafka, JournalFollower followed, JobEngine engine) {
+  public KafkaSiteMessenger(KafkaSettings kafka, JournalFollower followed, DecisionEngine engine) {
     Map<String, Object> properties = kafka.producer();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
-    this.producer = ClockStepSafeClient.producer(properties);
+    this.producer = ClockJumpSafeKafkaClient.producer(properties);
     this.followed = followed;
     this.engine = engine;
   }
@@ -118,8 +118,8 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
    * Returns the channel for backup messages to the sites. It uses the Kafka topics of the views,
    * because only one region can read each of those topics.
    */
-  public ClusterBackups.SiteChannel forBackups(LiveAgents agents, Clock clock) {
-    return new ClusterBackups.SiteChannel(
+  public ClusterBackupService.SiteChannel forBackups(LiveAgents agents, Clock clock) {
+    return new ClusterBackupService.SiteChannel(
         this::isOwner, region -> agents.isAlive(region, clock.instant()), this::send);
   }
 

@@ -50,7 +50,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Computes a site's view from the journal. The view contains precomputed results, such as who may read each image, so agents and hosts need none of the coordinator's logic. Confined to one thread.
+/**
+ * Computes a site's view from the journal. The view contains precomputed results, such as who may
+ * read each image, so agents and hosts need none of the coordinator's logic. Confined to one
+ * thread.
  */
 final class SiteViewProjector {
   // Uses empty progress and agent data, so that an image's description depends only on the journal.
@@ -70,7 +73,10 @@ final class SiteViewProjector {
     this.salt = sealer.signer().sign("sealift/1/view-pages", "");
   }
 
-  /** Returns why the site must keep its current view, or empty if a new view may be sent. Views are withheld while the journal may be incomplete, so that restoring the head office does not remove images and access keys from working sites.
+  /**
+   * Returns why the site must keep its current view, or empty if a new view may be sent. Views are
+   * withheld while the journal may be incomplete, so that restoring the head office does not remove
+   * images and access keys from working sites.
    */
   static Optional<String> whyKept(ClusterState state, RegionId region) {
     if (Restore.isUnconfirmed(state)) {
@@ -154,7 +160,9 @@ final class SiteViewProjector {
       List<Integer> releasedLater,
       VersionWithdrawalHistory history) {}
 
-  /** Adds an image to the view, with entries for its owner and for the accounts that it is shared with. Those accounts are grouped into one entry if they see the same metadata.
+  /**
+   * Adds an image to the view, with entries for its owner and for the accounts that it is shared
+   * with. Those accounts are grouped into one entry if they see the same metadata.
    */
   private void addImage(
       ClusterState state,

@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
  * Every coordinator computes them, to tell users which sites are behind. Only the owner of the
  * engine sends: a standby's state may be in the middle of a transaction.
  *
- * <p>Sending does not wait for Kafka's acknowledgement. If a message is lost, the site reports an outdated view, and all pages are sent again. Confined to one thread.
+ * <p>Sending does not wait for Kafka's acknowledgement. If a message is lost, the site reports an
+ * outdated view, and all pages are sent again. Confined to one thread.
  */
 public final class ViewPublisher {
 
   /** The journal as the engine sees it, between two transactions. */
-  public interface Journal {
+  public interface StateSource {
     /** Returns a counter that grows with each journal change that may affect a site's view. */
     long changes();
 
@@ -38,7 +39,9 @@ public final class ViewPublisher {
     <T> T read(Function<ClusterState, T> question);
   }
 
-  /** Sends view messages to a region in order. {@code send} returns false if it fails immediately; the caller should then skip the remaining messages.
+  /**
+   * Sends view messages to a region in order. {@code send} returns false if it fails immediately;
+   * the caller should then skip the remaining messages.
    */
   public interface Sender {
     boolean send(RegionId region, ViewMessage message);
@@ -50,7 +53,7 @@ public final class ViewPublisher {
    */
   private record Lag(Instant since, int resends) {}
 
-  private final Journal journal;
+  private final StateSource journal;
   private final SiteViewProjector projection;
   private final TextSigner signer;
   private final Sender sender;
@@ -61,7 +64,7 @@ public final class ViewPublisher {
   private boolean wasOwner;
 
   public ViewPublisher(
-      Journal journal,
+      StateSource journal,
       CatalogPolicy policy,
       SecretSealer sealer,
       Sender sender,

@@ -10,9 +10,9 @@ import java.util.Optional;
  * The engine's last reading of the wall clock. The journal holds one such record.
  *
  * <p>Irreversible steps, such as deletions, never rely on the wall clock alone. They use {@code
- * EngineTime}, which counts the engine's running time, or the <em>confirmed time</em>, which is the
- * wall clock without its recent jumps. A jump is accepted once the engine has run for the length of
- * the jump, or for {@link #LONGEST_DOUBT}. Downtime of the cluster is treated as a jump.
+ * EngineClock}, which counts the engine's running time, or the <em>confirmed time</em>, which is
+ * the wall clock without its recent jumps. A jump is accepted once the engine has run for the
+ * length of the jump, or for {@link #LONGEST_DOUBT}. Downtime of the cluster is treated as a jump.
  *
  * @param doubtedSeconds how long the confirmed time has differed from the wall clock
  */
@@ -68,7 +68,9 @@ public record ClockReading(
         : new ClockReading(engineTime, now, expected, doubted.toSeconds());
   }
 
-  /** Returns {@code now}, clamped to limit the effect of clock jumps. The result is no earlier than the journal's last trusted time, and at most two {@link #INTERVAL}s after it.
+  /**
+   * Returns {@code now}, clamped to limit the effect of clock jumps. The result is no earlier than
+   * the journal's last trusted time, and at most two {@link #INTERVAL}s after it.
    */
   public static Instant confirmed(EntityLookup state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
@@ -84,7 +86,7 @@ public record ClockReading(
     return Duration.between(confirmed, wallClock);
   }
 
-  /** Converts an {@code EngineTime} to wall-clock time, for display. */
+  /** Converts an {@code EngineClock} to wall-clock time, for display. */
   public static Instant timeOfDay(EntityLookup state, Instant time) {
     return of(state)
         .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))

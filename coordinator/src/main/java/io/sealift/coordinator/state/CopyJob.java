@@ -25,7 +25,8 @@ import java.util.Optional;
  * @param maxBytesPerSecond limit for each target
  * @param trace the trace of the request that created the job; empty if the engine has started it by
  *     itself
- * @param imageVersion the image's version when the job started; kept so that it can still be shown after the images are deleted
+ * @param imageVersion the image's version when the job started; kept so that it can still be shown
+ *     after the images are deleted
  */
 @JsonTypeName("job")
 @RecordBuilder

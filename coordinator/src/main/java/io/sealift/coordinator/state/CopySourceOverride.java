@@ -7,7 +7,9 @@ import io.sealift.model.SnapshotId;
 import java.util.List;
 import java.util.Optional;
 
-/** Redirects a target to copy from a region other than its job's source: either a hub, or a fallback for a faulty source.
+/**
+ * Redirects a target to copy from a region other than its job's source: either a hub, or a fallback
+ * for a faulty source.
  *
  * @param copy the snapshots to read in that region; empty until the hub has the image
  */

@@ -54,7 +54,9 @@ public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant s
     return reporter.key(snapshotId);
   }
 
-  /** Whether the image's owner has reported a digest mismatch for any of its disks, through a client or a copy job.
+  /**
+   * Whether the image's owner has reported a digest mismatch for any of its disks, through a client
+   * or a copy job.
    */
   public static boolean isReportedByOwner(EntityLookup state, Image image) {
     return image.snapshots().stream()

@@ -21,7 +21,10 @@ public abstract class EntityLookup {
   private final EntityTable entities = new EntityTable();
   private NavigableSet<RegionId> regions = Collections.emptyNavigableSet();
 
-  /** Stores the entity under the key, or removes the entry if {@code entity} is null. Returns the previous entity, or null. */
+  /**
+   * Stores the entity under the key, or removes the entry if {@code entity} is null. Returns the
+   * previous entity, or null.
+   */
   protected final @Nullable Entity put(String key, @Nullable Entity entity) {
     @Nullable Entity before = entities.put(key, entity);
     if (key.startsWith(Region.KIND)) {
@@ -73,8 +76,8 @@ public abstract class EntityLookup {
     return find(TargetCopy.class, TargetCopy.KIND + id);
   }
 
-  public Optional<CopyTask> task(Object id) {
-    return find(CopyTask.class, CopyTask.KIND + id);
+  public Optional<AgentTask> task(Object id) {
+    return find(AgentTask.class, AgentTask.KIND + id);
   }
 
   public Optional<Operation> operation(Object id) {

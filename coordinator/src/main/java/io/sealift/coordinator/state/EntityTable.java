@@ -24,7 +24,10 @@ final class EntityTable {
     return kinds.computeIfAbsent(kind(key), unused -> new HashMap<>());
   }
 
-  /** Stores the entity under the key, or removes the entry if {@code entity} is null. Returns the previous entity, or null. */
+  /**
+   * Stores the entity under the key, or removes the entry if {@code entity} is null. Returns the
+   * previous entity, or null.
+   */
   @Nullable Entity put(String key, @Nullable Entity entity) {
     return entity == null ? tableOf(key).remove(key) : tableOf(key).put(key, entity);
   }

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Records the last completed restore: all regions were compared with the journal, and an administrator has confirmed it. The record lets users find the comparison reports afterwards.
+/**
+ * Records the last completed restore: all regions were compared with the journal, and an
+ * administrator has confirmed it. The record lets users find the comparison reports afterwards.
  *
  * @param at the time of the restore
  * @param highestVersion the highest version number of any image in the backup; 0 if there is none

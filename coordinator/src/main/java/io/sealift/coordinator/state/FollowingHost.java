@@ -13,7 +13,7 @@ import java.util.List;
  * The last report of a host that follows an image.
  *
  * @param account the host's account; the followed name may belong to another account that shares it
- * @param heardAt when the report arrived, in {@code EngineTime}, so that the cluster's downtime
+ * @param heardAt when the report arrived, in {@code EngineClock}, so that the cluster's downtime
  *     does not make reports look overdue
  */
 @JsonTypeName("follower")
@@ -66,7 +66,10 @@ public record FollowingHost(
     return StrictJson.bytes(report).length;
   }
 
-  /** Returns the reference time for computing the age of this host's report, in {@code EngineTime}. If the host's site is offline, this is when it went offline. Otherwise it is the engine's last clock reading.
+  /**
+   * Returns the reference time for computing the age of this host's report, in {@code EngineClock}.
+   * If the host's site is offline, this is when it went offline. Otherwise it is the engine's last
+   * clock reading.
    */
   public Instant knownUntil(EntityLookup state) {
     return RegionAbsence.of(state, report.region())

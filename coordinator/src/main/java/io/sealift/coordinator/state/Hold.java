@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 
-/** Protects an image from deletion while a VM's linked disk depends on it. Only the image's owner can place a hold.
+/**
+ * Protects an image from deletion while a VM's linked disk depends on it. Only the image's owner
+ * can place a hold.
  *
  * @param host the machine that stores the linked disk at {@code path}, as reported by the client
  * @param accessKeys the access key that added the hold, and any keys that have replaced that key

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 /**
  * An image in one region: one snapshot for each disk, the system disk first.
  *
- * @param status the status of the image's own data; {@link ImageStatusResolver} adds the effects of its region and key
+ * @param status the status of the image's own data; {@link ImageStatusResolver} adds the effects of
+ *     its region and key
  * @param jobId the job that created the image
  */
 @RecordBuilder
@@ -137,6 +138,6 @@ public record Image(
 
   /** Returns the image's build: its digest with its boot mode, architecture and platform. */
   public Optional<Build> build(EntityLookup state) {
-    return digest(state).map(ImageProfile.of(state, imageId).traits()::buildOf);
+    return digest(state).map(ExtendedImageAttributes.of(state, imageId).traits()::buildOf);
   }
 }

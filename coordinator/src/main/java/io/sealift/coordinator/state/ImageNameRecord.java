@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * builds. A name with one version usually has no record. The record is never removed, so that no
  * version number is reused, and no withdrawn build is imported again.
  *
- * @param deletedUpTo the high-water mark of version numbers, recorded when the newest version is deleted; 0 if there is
- *     none
+ * @param deletedUpTo the high-water mark of version numbers, recorded when the newest version is
+ *     deleted; 0 if there is none
  * @param withdrawn the withdrawn builds in order of withdrawal, including those of deleted versions
  * @param decided the counter of releases and withdrawals; absent while only the first version has
  *     been released
@@ -29,14 +29,18 @@ public record ImageNameRecord(
     implements Entity {
   public static final String KIND = "name/";
 
-  /** The maximum number of withdrawn builds to remember, so that the record fits into a Kafka message. The oldest are dropped first.
+  /**
+   * The maximum number of withdrawn builds to remember, so that the record fits into a Kafka
+   * message. The oldest are dropped first.
    */
   public static final int MAX_WITHDRAWN = 500;
 
   /** The number and build of a withdrawn version. It is kept after the version's deletion. */
   public record WithdrawnBuild(int number, Build build) {}
 
-  /** Counts the releases and withdrawals of an image name, so that hosts can detect a replayed old decision. See {@link VersionWithdrawalHistory}.
+  /**
+   * Counts the releases and withdrawals of an image name, so that hosts can detect a replayed old
+   * decision. See {@link VersionWithdrawalHistory}.
    *
    * @param sequence grows with each release, and when a release is taken back
    */

@@ -30,7 +30,7 @@ public final class ImageStatusResolver {
   public static ImageStatus of(EntityLookup state, Image image) {
     return UnusableReason.of(state, image)
         .map(UnusableReason::status)
-        .orElseGet(() -> own(image, ImageProfile.of(state, image.imageId())));
+        .orElseGet(() -> own(image, ExtendedImageAttributes.of(state, image.imageId())));
   }
 
   /**
@@ -46,9 +46,9 @@ public final class ImageStatusResolver {
   }
 
   /** Returns the image's status without the effects of a missing store or an unusable key. */
-  public static ImageStatus own(Image image, ImageProfile profile) {
+  public static ImageStatus own(Image image, ExtendedImageAttributes profile) {
     return image.status() == ImageStatus.AVAILABLE
-            && profile.status() == ImageProfile.Status.DEPRECATED
+            && profile.status() == ExtendedImageAttributes.Status.DEPRECATED
         ? ImageStatus.DEPRECATED
         : image.status();
   }

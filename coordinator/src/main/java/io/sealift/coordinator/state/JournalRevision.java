@@ -17,7 +17,7 @@ public record JournalRevision(String term, long revision) implements Entity {
    * The kinds of records that do not advance the revision. They change with each step of a copy.
    */
   private static final List<String> UNCOUNTED =
-      List.of(SealedSegment.KIND, CopyTask.KIND, TargetCopy.KIND, CopyJob.KIND);
+      List.of(SealedSegment.KIND, AgentTask.KIND, TargetCopy.KIND, CopyJob.KIND);
 
   @Override
   public String key() {

@@ -18,10 +18,14 @@ import java.util.stream.Stream;
 public record MissingStoreKeys(List<NeededKey> needed, List<KeyId> gone) {
   public static final MissingStoreKeys NONE = new MissingStoreKeys(List.of(), List.of());
 
-  /** Caps the size of each key list, because an agent could report any number of nonexistent keys. */
+  /**
+   * Caps the size of each key list, because an agent could report any number of nonexistent keys.
+   */
   private static final int MAX_KEYS = 1_000;
 
-  /** A missing encryption key. {@code version} is the highest key version that any manifest uses, and {@code snapshotId} is one of the affected snapshots.
+  /**
+   * A missing encryption key. {@code version} is the highest key version that any manifest uses,
+   * and {@code snapshotId} is one of the affected snapshots.
    */
   public record NeededKey(KeyId keyId, int version, SnapshotId snapshotId) {}
 

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** An asynchronous operation that a region's agents run: a key change, a verification or a rebuild. Copies are represented by {@link CopyJob} instead.
+/**
+ * An asynchronous operation that a region's agents run: a key change, a verification or a rebuild.
+ * Copies are represented by {@link CopyJob} instead.
  *
  * @param operationId looks like a job id; no job and operation share an id
  * @param result one line for users, set on success
@@ -115,15 +117,18 @@ public record Operation(
   /**
    * Compare the catalogue of a region with its store and key ring, and correct it.
    *
-   * @param newer the snapshots that were committed during the rebuild, and so may be missing from the agent's listing
-   * @param automatic whether the engine started this rebuild because a previously unusable key became usable
+   * @param newer the snapshots that were committed during the rebuild, and so may be missing from
+   *     the agent's listing
+   * @param automatic whether the engine started this rebuild because a previously unusable key
+   *     became usable
    * @param adopt the unsigned entries that the administrator adopts, and that were not found yet
-   * @param foundUnsigned whether the rebuild has skipped an unsigned entry that an administrator could adopt
+   * @param foundUnsigned whether the rebuild has skipped an unsigned entry that an administrator
+   *     could adopt
    */
   @RecordBuilder
   public record Rebuild(
       Effect effect,
-      RebuildTally tally,
+      RebuildProgress tally,
       List<SnapshotId> newer,
       boolean automatic,
       List<String> adopt,
@@ -156,7 +161,9 @@ public record Operation(
     TELL
   }
 
-  /** An operation that declares keys permanently lost: either a region's whole key ring, or only the keys and key versions that are missing from it.
+  /**
+   * An operation that declares keys permanently lost: either a region's whole key ring, or only the
+   * keys and key versions that are missing from it.
    *
    * @param lines the lost keys and images, up to a limit
    */

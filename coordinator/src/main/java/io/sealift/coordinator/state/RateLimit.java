@@ -2,7 +2,10 @@ package io.sealift.coordinator.state;
 
 import java.time.Duration;
 
-/** A target's bandwidth limit, shared by all agents that work on the target. A low limit also reduces the number of concurrent segments, so that each segment finishes before its ticket expires.
+/**
+ * A target's bandwidth limit, shared by all agents that work on the target. A low limit also
+ * reduces the number of concurrent segments, so that each segment finishes before its ticket
+ * expires.
  */
 public record RateLimit(long bytesPerSecond) {
   /** The lowest rate that users can set. */
@@ -22,7 +25,10 @@ public record RateLimit(long bytesPerSecond) {
     return bytesPerSecond / Math.max(1, Math.min(agents, segmentsAtOnce()));
   }
 
-  /** Returns an upper estimate of the time needed to transfer {@code bytes} bytes of a segment under this limit. */
+  /**
+   * Returns an upper estimate of the time needed to transfer {@code bytes} bytes of a segment under
+   * this limit.
+   */
   public Duration timeFor(long bytes) {
     return Duration.ofSeconds(1 + bytes / Math.min(bytesPerSecond, ENOUGH_FOR_A_SEGMENT));
   }

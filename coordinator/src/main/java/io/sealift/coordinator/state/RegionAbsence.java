@@ -11,8 +11,9 @@ import java.util.stream.Stream;
  * Records that a region has no running agent. It is stored in the journal, so that the time of the
  * last contact survives a coordinator's restart.
  *
- * @param since the start in {@code EngineTime}, which leaves out stops and jumps of the clock
- * @param lastContact the wall-clock time of the last contact; empty if the active coordinator has never heard from the region
+ * @param since the start in {@code EngineClock}, which leaves out stops and jumps of the clock
+ * @param lastContact the wall-clock time of the last contact; empty if the active coordinator has
+ *     never heard from the region
  * @param notedSeconds the length of the absence when it last exceeded a rule's maximum wait
  * @param program the Sealift release of the agent that was heard last; empty if none was heard
  */
@@ -44,7 +45,9 @@ public record RegionAbsence(
     return KIND + region;
   }
 
-  /** Returns how many seconds the region has been absent. Uses only journal records, not the local clock, so that the engine and all readers get the same result.
+  /**
+   * Returns how many seconds the region has been absent. Uses only journal records, not the local
+   * clock, so that the engine and all readers get the same result.
    */
   public long seconds(EntityLookup state) {
     Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);

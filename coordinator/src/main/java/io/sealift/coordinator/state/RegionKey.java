@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * A key of a region's key service, as the region's agents last reported it.
  *
  * @param missingVersions the versions that the region's key ring lacks now
- * @param lostVersions the key versions that were declared permanently lost; all versions if the key was destroyed
+ * @param lostVersions the key versions that were declared permanently lost; all versions if the key
+ *     was destroyed
  */
 @JsonTypeName("key")
 public record RegionKey(

@@ -29,7 +29,10 @@ public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, in
         .orElseGet(() -> new RegionRateLimit(region, Optional.empty(), 1));
   }
 
-  /** Returns the rate limit that the region's bandwidth calendar sets at {@code now}. The rate is split among the agents; if fewer segments than agents can be active at once, it is split by the number of segments.
+  /**
+   * Returns the rate limit that the region's bandwidth calendar sets at {@code now}. The rate is
+   * split among the agents; if fewer segments than agents can be active at once, it is split by the
+   * number of segments.
    */
   public static RegionRateLimit at(
       EntityLookup state, RegionId region, int agents, int dispatchedSegments, Instant now) {

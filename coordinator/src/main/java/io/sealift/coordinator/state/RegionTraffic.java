@@ -19,7 +19,9 @@ import java.util.TreeMap;
 public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) implements Entity {
   public static final String KIND = "region-traffic/";
 
-  /** The number of monthly totals to keep. Only two months are shown, but extra room is needed so that entries with a wrong date cannot evict them.
+  /**
+   * The number of monthly totals to keep. Only two months are shown, but extra room is needed so
+   * that entries with a wrong date cannot evict them.
    */
   private static final int KEPT_MONTHS = 6;
 

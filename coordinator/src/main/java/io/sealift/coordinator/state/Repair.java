@@ -5,7 +5,8 @@ import io.sealift.model.SnapshotId;
 import java.util.List;
 import java.util.Optional;
 
-/** Tracks the repair jobs for a damaged or lost snapshot. The record is removed with the snapshot.
+/**
+ * Tracks the repair jobs for a damaged or lost snapshot. The record is removed with the snapshot.
  *
  * @param jobId the most recent repair job
  * @param sources the sources that were tried, the latest last

@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Specifies the regions to which the versions of an image name are copied, and how many versions are kept.
+/**
+ * Specifies the regions to which the versions of an image name are copied, and how many versions
+ * are kept.
  *
  * @param allRegions whether it covers all regions, also those that are added later
  * @param targets the explicitly listed regions
@@ -67,7 +69,9 @@ public record ReplicationRule(
     keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
-  /** A target region of the replication rule, with the encryption key for new copies in that region. */
+  /**
+   * A target region of the replication rule, with the encryption key for new copies in that region.
+   */
   public record Target(RegionId region, KeyReference keyReference) {}
 
   /**

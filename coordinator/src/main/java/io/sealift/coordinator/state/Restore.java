@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * @param compared the regions that were compared with their stores and key rings since then
  * @param confirmed whether an administrator has confirmed the access keys and shares
  * @param highestVersion the highest version number of any image in the backup; 0 if there is none
- * @param loss one sentence for users, present if the head office has detected that journal records were lost
+ * @param loss one sentence for users, present if the head office has detected that journal records
+ *     were lost
  * @param witnesses the regions that have reported their {@link Revocations}; absent if none has
  */
 @RecordBuilder
@@ -50,7 +51,9 @@ public record Restore(
     compared = List.copyOf(compared);
   }
 
-  /** Creates the record of a new restore, before any region has reported its {@link Revocations}. */
+  /**
+   * Creates the record of a new restore, before any region has reported its {@link Revocations}.
+   */
   public Restore(
       Instant at,
       List<RegionId> compared,
@@ -77,13 +80,17 @@ public record Restore(
     return of(state).filter(restore -> !restore.compared.contains(region)).isPresent();
   }
 
-  /** Whether a restore is waiting for an administrator's confirmation. Until then, key destruction is paused, as are releases and deletions by replication rules.
+  /**
+   * Whether a restore is waiting for an administrator's confirmation. Until then, key destruction
+   * is paused, as are releases and deletions by replication rules.
    */
   public static boolean isUnconfirmed(EntityLookup state) {
     return of(state).filter(restore -> !restore.confirmed).isPresent();
   }
 
-  /** Returns the id of the operation that compares the region's store with the journal after this restore. All coordinators derive the same id.
+  /**
+   * Returns the id of the operation that compares the region's store with the journal after this
+   * restore. All coordinators derive the same id.
    */
   public CopyJobId comparisonOf(RegionId region) {
     String hash = Hashes.sha256Hex((at + "/" + region).getBytes(StandardCharsets.UTF_8));
@@ -113,7 +120,10 @@ public record Restore(
         && witnesses.orElse(List.of()).containsAll(regions);
   }
 
-  /** Returns a description of the detected loss of journal records. Empty if there was no loss, or if an administrator has confirmed the restore. */
+  /**
+   * Returns a description of the detected loss of journal records. Empty if there was no loss, or
+   * if an administrator has confirmed the restore.
+   */
   public static Optional<String> unconfirmedLoss(EntityLookup state) {
     return of(state).filter(restore -> !restore.confirmed).flatMap(Restore::loss);
   }

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 public record Revocations(Optional<ImageNameId> name, List<Entry> entries) implements Entity {
   public static final String KIND = "revocations/";
 
-  /** The maximum number of entries of each kind. It is small because sites download the whole list after every change. */
+  /**
+   * The maximum number of entries of each kind. It is small because sites download the whole list
+   * after every change.
+   */
   public static final int MOST = 64;
 
   /** The type of the revoked object. */
@@ -54,7 +57,9 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
     }
   }
 
-  /** Records that a revocation was missing from the journal, and was recovered from a site's signed revocation list.
+  /**
+   * Records that a revocation was missing from the journal, and was recovered from a site's signed
+   * revocation list.
    *
    * @param subject the revoked object's name, as {@code confirm-restore} shows it
    * @param journal identifies the restored journal by its {@link JournalRevision#journal} timestamp

@@ -62,7 +62,7 @@ public record RosStack(
   /**
    * The owner's last update or deletion of a {@link RosStack}.
    *
-   * @param at when the change was made, in {@code EngineTime}
+   * @param at when the change was made, in {@code EngineClock}
    */
   public record Change(ChangeType act, Instant at) {}
 

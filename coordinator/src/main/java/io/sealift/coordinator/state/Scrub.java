@@ -28,7 +28,8 @@ public record Scrub(
   private static final Duration DEFAULT_EVERY = Duration.ofDays(30);
   private static final long DEFAULT_BYTES_PER_SECOND = 50L << 20;
 
-  /** A scrub pass in progress. It checks all snapshots that were created before {@code startedAt}.
+  /**
+   * A scrub pass in progress. It checks all snapshots that were created before {@code startedAt}.
    *
    * @param next the first segment that is not checked yet
    * @param unchecked how many snapshots could not be checked, for example because of their key

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentReceipt;
 
-/** A finished segment of a snapshot that is being created. If several attempts wrote the segment, the receipt identifies the accepted file. This record is removed once the snapshot's manifest is durable and lists that file.
+/**
+ * A finished segment of a snapshot that is being created. If several attempts wrote the segment,
+ * the receipt identifies the accepted file. This record is removed once the snapshot's manifest is
+ * durable and lists that file.
  *
  * @param transferredBytes how many bytes the region received for the segment; the rest came from an
  *     older version of the disk

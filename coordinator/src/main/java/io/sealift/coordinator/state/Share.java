@@ -19,7 +19,10 @@ public record Share(String id, Subject subject, AccountId account, Instant since
     implements Entity {
   public static final String KIND = "share/";
 
-  /** What is shared: an image name, a version or a single image. Sharing a name or a version covers its current and future images in all regions. A single image is identified by id, because ECS clients can rename it.
+  /**
+   * What is shared: an image name, a version or a single image. Sharing a name or a version covers
+   * its current and future images in all regions. A single image is identified by id, because ECS
+   * clients can rename it.
    *
    * @param number empty for all versions of the name
    */
@@ -52,7 +55,10 @@ public record Share(String id, Subject subject, AccountId account, Instant since
           .orElseGet(() -> imageId.orElseThrow().value());
     }
 
-    /** Returns the journal key prefix for shares of this subject. Shares of an image name and of its versions use the same prefix. */
+    /**
+     * Returns the journal key prefix for shares of this subject. Shares of an image name and of its
+     * versions use the same prefix.
+     */
     private String keyPrefix() {
       return KIND
           + nameId.map(name -> "name/" + name).orElseGet(() -> "image/" + imageId.orElseThrow())

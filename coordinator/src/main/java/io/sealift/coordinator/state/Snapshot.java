@@ -28,7 +28,8 @@ import java.util.Optional;
  * @param committed set once the manifest is durable. It takes the place of the snapshot's {@link
  *     SealedSegment}s
  * @param origin the imported snapshot that all its copies descend from
- * @param digest the hash of the disk's plain bytes. The importing client sets it, and every copy inherits it
+ * @param digest the hash of the disk's plain bytes. The importing client sets it, and every copy
+ *     inherits it
  * @param sketch shows which other disks are similar. It is inherited like the digest
  * @param compressed whether the store may compress its blocks. Every copy inherits it, too
  * @param damage set while the status is {@code DAMAGED}. A lost snapshot keeps it, in case it is
@@ -68,7 +69,9 @@ public record Snapshot(
     return new SnapshotPlan(snapshotId, geometry, digest, compressed, source);
   }
 
-  /** Returns a verification range that covers the whole snapshot, or empty if the snapshot is not committed yet.
+  /**
+   * Returns a verification range that covers the whole snapshot, or empty if the snapshot is not
+   * committed yet.
    */
   public Optional<SnapshotVerificationRange> wholeCheck() {
     return committed.map(data -> SnapshotVerificationRange.of(data, digest));
@@ -94,7 +97,9 @@ public record Snapshot(
     return withCommitted(Optional.of(durable)).withTransferredBytes(transferred);
   }
 
-  /** Returns a copy of this snapshot that takes over the name, job and source of {@code old}, the broken snapshot being replaced.
+  /**
+   * Returns a copy of this snapshot that takes over the name, job and source of {@code old}, the
+   * broken snapshot being replaced.
    */
   public Snapshot inPlaceOf(Snapshot old) {
     return with().name(old.name).jobId(old.jobId).source(old.source).build();
@@ -130,7 +135,10 @@ public record Snapshot(
     AVAILABLE,
     /** A file is missing or was altered. The intact blocks can still be the base of a copy. */
     DAMAGED,
-    /** The snapshot is missing from the region's store. Its record is kept in case the data reappears. */
+    /**
+     * The snapshot is missing from the region's store. Its record is kept in case the data
+     * reappears.
+     */
     LOST
   }
 

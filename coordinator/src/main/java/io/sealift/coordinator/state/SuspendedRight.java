@@ -47,7 +47,10 @@ public sealed interface SuspendedRight extends Entity {
     }
   }
 
-  /** A suspended share. It is stored in place of the {@link Share} record until the restore is confirmed. */
+  /**
+   * A suspended share. It is stored in place of the {@link Share} record until the restore is
+   * confirmed.
+   */
   @JsonTypeName("suspended-share")
   record SuspendedShare(Share share) implements SuspendedRight {
     @Override
@@ -66,7 +69,9 @@ public sealed interface SuspendedRight extends Entity {
     }
   }
 
-  /** A region that an administrator added, and that is suspended after a restore. Missing Kafka ACLs for its agents are not created until the restore is confirmed.
+  /**
+   * A region that an administrator added, and that is suspended after a restore. Missing Kafka ACLs
+   * for its agents are not created until the restore is confirmed.
    */
   @JsonTypeName("suspended-region")
   record SuspendedRegion(RegionId region) implements SuspendedRight {

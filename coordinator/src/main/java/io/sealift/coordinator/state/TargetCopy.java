@@ -68,7 +68,10 @@ public record TargetCopy(
     return countsAsRunning() && !(state instanceof TargetState.Committing);
   }
 
-  /** Returns the region that this target downloads from: the source region or a hub. Empty if the target needs no blocks at present. */
+  /**
+   * Returns the region that this target downloads from: the source region or a hub. Empty if the
+   * target needs no blocks at present.
+   */
   public Optional<RegionId> fetchesFrom(EntityLookup cluster) {
     if (!needsLink()) {
       return Optional.empty();

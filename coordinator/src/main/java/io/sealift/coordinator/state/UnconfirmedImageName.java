@@ -5,7 +5,11 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Marks an image name as awaiting an administrator's confirmation. This happens when an encryption key becomes usable again, and an automatic rebuild recovers images of the name. The name's replication rule is paused, because manifests do not record pins or withdrawals. Other rules keep running, since any user can enable a key.
+/**
+ * Marks an image name as awaiting an administrator's confirmation. This happens when an encryption
+ * key becomes usable again, and an automatic rebuild recovers images of the name. The name's
+ * replication rule is paused, because manifests do not record pins or withdrawals. Other rules keep
+ * running, since any user can enable a key.
  *
  * @param since the start time of the rebuild that recovered the first image
  */
@@ -18,13 +22,18 @@ public record UnconfirmedImageName(ImageNameId id, Instant since) implements Ent
     return KIND + id;
   }
 
-  /** Whether automatic releases and deletions are paused for this image name. They are paused until an administrator confirms a restore, or confirms the images that a rebuild has recovered.
+  /**
+   * Whether automatic releases and deletions are paused for this image name. They are paused until
+   * an administrator confirms a restore, or confirms the images that a rebuild has recovered.
    */
   public static boolean isHeld(EntityLookup state, ImageNameId id) {
     return Restore.isUnconfirmed(state) || state.find(KIND + id).isPresent();
   }
 
-  /** Returns since when an administrator's confirmation has been pending, or empty if none is. This is the time of the restore or, without one, of the oldest rebuild that added unconfirmed images.
+  /**
+   * Returns since when an administrator's confirmation has been pending, or empty if none is. This
+   * is the time of the restore or, without one, of the oldest rebuild that added unconfirmed
+   * images.
    */
   public static Optional<Instant> waitingSince(EntityLookup state) {
     return Restore.of(state)

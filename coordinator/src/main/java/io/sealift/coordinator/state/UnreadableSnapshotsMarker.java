@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * encryption keys were unusable. The rebuild runs again as soon as one of these keys becomes
  * usable.
  *
- * @param due whether a rebuild should run now, because one of the keys is in the key ring but not yet in the journal
+ * @param due whether a rebuild should run now, because one of the keys is in the key ring but not
+ *     yet in the journal
  */
 @JsonTypeName("unread-snapshots")
 public record UnreadableSnapshotsMarker(RegionId region, List<KeyId> keys, boolean due)

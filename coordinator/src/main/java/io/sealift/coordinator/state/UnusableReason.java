@@ -44,7 +44,9 @@ public record UnusableReason(ImageStatus status, String reason) {
         .or(() -> ofKey(state, snapshot.keyReference(), Stream.of(snapshot)));
   }
 
-  /** Returns the reason to show for a lost snapshot. If a rebuild had to skip snapshots because {@code key} was unusable, the message says that this snapshot may be one of them.
+  /**
+   * Returns the reason to show for a lost snapshot. If a rebuild had to skip snapshots because
+   * {@code key} was unusable, the message says that this snapshot may be one of them.
    */
   private static UnusableReason lost(EntityLookup state, RegionId region, KeyReference key) {
     return new UnusableReason(

@@ -21,10 +21,11 @@ import java.util.stream.Stream;
  * @param label free text of the user, such as a build number
  * @param importer empty if it was not imported, or is a copy from another account
  * @param pinned whether retention must keep it
- * @param expiredAt when the version expired in each region, in {@code EngineTime}
+ * @param expiredAt when the version expired in each region, in {@code EngineClock}
  * @param copies the rule's last job for each region that lacks it
  * @param signatures the verified publisher signatures, oldest first
- * @param createdAt the creation time of the version's first image; set only once that image is deleted
+ * @param createdAt the creation time of the version's first image; set only once that image is
+ *     deleted
  */
 @JsonTypeName("image-version")
 @RecordBuilder
@@ -74,7 +75,9 @@ public record Version(
     /** A newer version has overtaken this one before its release, or a rollback has skipped it. */
     SKIPPED,
     WITHDRAWN,
-    /** The version lacks a required signature. It is neither copied nor released, and does not cause older versions to expire.
+    /**
+     * The version lacks a required signature. It is neither copied nor released, and does not cause
+     * older versions to expire.
      */
     UNSIGNED;
 
@@ -93,7 +96,8 @@ public record Version(
   /**
    * The access key that imported a version.
    *
-   * @param trusted false if the key was disabled without a replacement, which suggests that it was stolen
+   * @param trusted false if the key was disabled without a replacement, which suggests that it was
+   *     stolen
    */
   public record Importer(String accessKeyId, boolean trusted) {}
 
@@ -136,7 +140,9 @@ public record Version(
     return withImporter(importer.map(key -> new Importer(key.accessKeyId(), trusted)));
   }
 
-  /** Returns a pinned or unpinned copy. Pinning resets the retention grace period, which starts anew after the version is unpinned.
+  /**
+   * Returns a pinned or unpinned copy. Pinning resets the retention grace period, which starts anew
+   * after the version is unpinned.
    */
   public Version withPin(boolean other) {
     return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);

@@ -44,7 +44,9 @@ public record VersionId(ImageNameId nameId, int number) implements Comparable<Ve
     return nameId.name() + ":" + number;
   }
 
-  /** Returns the statement that a publisher signs to certify that this version has the given build. */
+  /**
+   * Returns the statement that a publisher signs to certify that this version has the given build.
+   */
   public PublisherStatement statement(Build build) {
     return new PublisherStatement(nameId.account(), nameId.name(), number, build);
   }

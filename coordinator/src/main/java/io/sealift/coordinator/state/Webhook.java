@@ -50,7 +50,13 @@ public record Webhook(
     return List.copyOf(state.all(Webhook.class, KIND));
   }
 
-  /** Returns the webhooks that this coordinator must notify. Only the most recent owner of the engine sends notifications, even while Kafka is down. <p>After a restore from a backup, notifications are paused until an administrator confirms the restore, because the backup may contain URLs that were removed since. They are not paused after an unexpected loss of journal records.
+  /**
+   * Returns the webhooks that this coordinator must notify. Only the most recent owner of the
+   * engine sends notifications, even while Kafka is down.
+   *
+   * <p>After a restore from a backup, notifications are paused until an administrator confirms the
+   * restore, because the backup may contain URLs that were removed since. They are not paused after
+   * an unexpected loss of journal records.
    */
   public static List<Webhook> servedBy(EntityLookup state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
@@ -76,7 +82,10 @@ public record Webhook(
     return KIND + webhookId;
   }
 
-  /** Returns a copy with {@code added} appended to the pending events, skipping duplicates, and with {@code done} removed. */
+  /**
+   * Returns a copy with {@code added} appended to the pending events, skipping duplicates, and with
+   * {@code done} removed.
+   */
   public Webhook queue(List<Event> added, List<Event> done) {
     var all = Stream.concat(pending.stream(), added.stream()).distinct();
     List<Event> open = all.filter(event -> !done.contains(event)).toList();

@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
-import io.sealift.net.kafka.AccountProducers;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.Principals;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.security.signature.AccessKey;
@@ -27,7 +27,7 @@ class ProducerAclReconcilerTest {
       new StoredAccessKey(AccessKey.random(new RandomIdSource()).id(), "sealed", true)
           .withKafka(Optional.of(true));
 
-  private AccountProducers wanted(StoredAccessKey... keys) {
+  private AccountKafkaAccess wanted(StoredAccessKey... keys) {
     Account account = new Account(ALICE, AccountRole.OPERATOR, List.of(keys), NOW);
     state.apply(account.key(), account);
     return ProducerAclReconciler.wanted(state, NOW);

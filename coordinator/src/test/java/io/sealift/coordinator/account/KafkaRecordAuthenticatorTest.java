@@ -11,7 +11,7 @@ import io.sealift.model.AccountId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,12 +50,12 @@ final class KafkaRecordAuthenticatorTest {
     String text = date.toString();
     return new HashMap<>(
         Map.of(
-            RecordSignature.ACCESS_KEY_ID,
+            KafkaRecordSignature.ACCESS_KEY_ID,
             keyId,
-            RecordSignature.DATE,
+            KafkaRecordSignature.DATE,
             text,
-            RecordSignature.SIGNATURE,
-            RecordSignature.sign("secret", Topics.COPY_REQUESTS, keyId, text, VALUE)));
+            KafkaRecordSignature.SIGNATURE,
+            KafkaRecordSignature.sign("secret", Topics.COPY_REQUESTS, keyId, text, VALUE)));
   }
 
   private AccountId authenticate(Map<String, String> headers, byte[] value) throws Exception {
@@ -78,13 +78,13 @@ final class KafkaRecordAuthenticatorTest {
     String refusal =
         "sealift-signature: the access key is unknown or disabled, or the signature is wrong";
     assertRefused(signed("ak-alice", NOW), "{\"version\":2}".getBytes(UTF_8), refusal);
-    for (String name : List.of(RecordSignature.DATE, RecordSignature.SIGNATURE)) {
+    for (String name : List.of(KafkaRecordSignature.DATE, KafkaRecordSignature.SIGNATURE)) {
       Map<String, String> headers = signed("ak-alice", NOW);
       headers.computeIfPresent(name, (key, value) -> value.replaceFirst("[0-9]", "x"));
       assertRefused(headers, VALUE, refusal);
     }
     Map<String, String> headers = signed("ak-alice", NOW);
-    headers.put(RecordSignature.ACCESS_KEY_ID, "ak-watcher");
+    headers.put(KafkaRecordSignature.ACCESS_KEY_ID, "ak-watcher");
     assertRefused(headers, VALUE, refusal);
     KafkaRecordAuthenticator elsewhere =
         new KafkaRecordAuthenticator(sealer, "another-topic", new AccessKeyUseTracker());
@@ -104,7 +104,10 @@ final class KafkaRecordAuthenticatorTest {
   @Test
   void aMissingHeaderIsNamed() {
     for (String name :
-        List.of(RecordSignature.ACCESS_KEY_ID, RecordSignature.DATE, RecordSignature.SIGNATURE)) {
+        List.of(
+            KafkaRecordSignature.ACCESS_KEY_ID,
+            KafkaRecordSignature.DATE,
+            KafkaRecordSignature.SIGNATURE)) {
       Map<String, String> headers = signed("ak-alice", NOW);
       headers.remove(name);
       assertRefused(headers, VALUE, name + ": the record header is missing");

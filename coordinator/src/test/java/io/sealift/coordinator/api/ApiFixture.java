@@ -8,14 +8,14 @@ import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.AccessKeyUseTracker;
 import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.api.rest.DryRun;
+import io.sealift.coordinator.api.rest.CopyDryRunChecker;
 import io.sealift.coordinator.audit.RecordedAudits;
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.backup.FakeBackupSource;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
@@ -34,7 +34,7 @@ import io.sealift.operations.audit.AuditSettings;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.SignedRequest;
@@ -97,7 +97,7 @@ final class ApiFixture implements AutoCloseable {
   final LiveAgents agents = new LiveAgents();
   final ProgressAggregator progress = new ProgressAggregator();
   final ClusterCertificates certificates;
-  final ClusterBackups backups;
+  final ClusterBackupService backups;
   final TicketSigner tickets = new TicketSigner("test");
   final SecretSealer sealer;
   final NonceCache nonces = new NonceCache(view);
@@ -107,7 +107,7 @@ final class ApiFixture implements AutoCloseable {
   final KafkaHealth kafka = new KafkaHealth(new SimpleMeterRegistry());
   volatile Optional<String> diskShortage = Optional.empty();
   volatile Optional<String> whyNotReady = Optional.empty();
-  volatile DryRun dryRun =
+  volatile CopyDryRunChecker dryRun =
       (state, account, request) -> {
         throw RefusedException.invalid("", "not planned");
       };
@@ -121,7 +121,7 @@ final class ApiFixture implements AutoCloseable {
 
   private final AtomicInteger nonceNumbers = new AtomicInteger();
   private final Vertx vertx;
-  final Telemetry telemetry = new Telemetry();
+  final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
   private final ApiServer server;
 
   ApiFixture(Path directory) throws IOException, InterruptedException {
@@ -163,8 +163,8 @@ final class ApiFixture implements AutoCloseable {
     certificates =
         new ClusterCertificates(Optional.of(authority(directory)), "kafka:9092", view, () -> now);
     backups =
-        new ClusterBackups(
-            new CoordinatorFiles(directory),
+        new ClusterBackupService(
+            new CoordinatorDataDirectory(directory),
             Optional.empty(),
             new FakeBackupSource(),
             view,
@@ -214,9 +214,9 @@ final class ApiFixture implements AutoCloseable {
     return new AuthFailureLimiter(Integer.MAX_VALUE, new SimpleMeterRegistry());
   }
 
-  private AuthoritySettings authority(Path directory) throws IOException {
-    AuthoritySettings authority =
-        new AuthoritySettings(
+  private CertificateAuthoritySettings authority(Path directory) throws IOException {
+    CertificateAuthoritySettings authority =
+        new CertificateAuthoritySettings(
             directory.resolve("tls"), Duration.ofDays(365), Optional.empty(), Optional.empty());
     authority.at(now).createAuthority();
     return authority;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -49,13 +49,13 @@ final class ArchivedWorkTest {
         JobKind.COPY,
         JobState.FAILED,
         new TargetState.Cancelled(NOW.minusSeconds(5), 0));
-    ArchivedWork work = api.view.read(state -> archived(state, id));
+    ArchivedJobOrOperation work = api.view.read(state -> archived(state, id));
     work.entities().forEach(entity -> api.view.apply(entity.key(), null));
     api.archive.records.add(work);
   }
 
-  private static ArchivedWork archived(ClusterState state, String id) {
-    return ArchivedWork.of(state, state.job(id).orElseThrow());
+  private static ArchivedJobOrOperation archived(ClusterState state, String id) {
+    return ArchivedJobOrOperation.of(state, state.job(id).orElseThrow());
   }
 
   @Test
@@ -103,7 +103,7 @@ final class ArchivedWorkTest {
         new Operation.Verification(
             new ImageId("m-1"), List.of(new SnapshotId("s-1")), Optional.empty());
     api.archive.records.add(
-        ArchivedWork.of(
+        ArchivedJobOrOperation.of(
             Operation.begun(new CopyJobId("j-check"), ALICE, EAST, kind, NOW)
                 .succeeded("all blocks are intact", NOW)));
 

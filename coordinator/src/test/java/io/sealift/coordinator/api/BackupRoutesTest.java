@@ -2,7 +2,7 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.api.BackupApi;
@@ -59,7 +59,7 @@ final class BackupRoutesTest extends ProblemsFixture {
   void theGaugesShowABackupThatHasNotLeftItsMachine() throws Exception {
     set(RecoveryKeys.of(key), key);
     api.backups.runRound(
-        new ClusterBackups.SiteChannel(() -> true, region -> false, (to, message) -> {}));
+        new ClusterBackupService.SiteChannel(() -> true, region -> false, (to, message) -> {}));
     pass(60);
 
     assertThat(api.metrics())

@@ -4,7 +4,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
@@ -50,7 +50,7 @@ final class DecidingEngine implements FakeEngine.Decision {
     String id = "c-" + commands.incrementAndGet();
     return view.read(
         state -> {
-          Changes changes = new Changes(state, FakeJournal.NOW);
+          BatchChanges changes = new BatchChanges(state, FakeJournal.NOW);
           CommandMessage message = new CommandMessage(id, account, command, Optional.empty());
           decider.command(changes, message, FakeJournal.NOW.plusSeconds(1));
           changes.records().forEach((key, entity) -> wrote(state, key, entity));

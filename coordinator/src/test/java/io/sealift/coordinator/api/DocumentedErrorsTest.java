@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.api.ApiFixture.Reply;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Status;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Status;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
@@ -85,7 +85,7 @@ final class DocumentedErrorsTest {
     cluster.put(
         old.withAttributes(
             new Image.Attributes("old", Optional.empty(), Optional.of("rg-1"), Map.of())));
-    cluster.put(new ImageProfile(old.imageId(), Status.DEPRECATED, WITH_NEW_METADATA));
+    cluster.put(new ExtendedImageAttributes(old.imageId(), Status.DEPRECATED, WITH_NEW_METADATA));
     cluster.image("shared", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "shared");
     shares().forEach(cluster::put);
     Image held = cluster.image("held", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "held");

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.query.JobArchive;
-import io.sealift.coordinator.query.ListPage;
+import io.sealift.coordinator.query.PageRequest;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import java.util.List;
@@ -12,22 +12,22 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An archive in memory. The first record is the newest. */
 final class FakeArchive implements JobArchive {
-  final List<ArchivedWork> records = new CopyOnWriteArrayList<>();
+  final List<ArchivedJobOrOperation> records = new CopyOnWriteArrayList<>();
 
   @Override
-  public Optional<ArchivedWork> find(String kind, AccountId account, CopyJobId id) {
+  public Optional<ArchivedJobOrOperation> find(String kind, AccountId account, CopyJobId id) {
     return records.stream()
-        .filter(work -> work.key().equals(ArchivedWork.key(kind, account, id)))
+        .filter(work -> work.key().equals(ArchivedJobOrOperation.key(kind, account, id)))
         .findFirst();
   }
 
   @Override
-  public ListPage.Slice<ArchivedWork> jobs(AccountId account, ListPage page) {
-    List<ArchivedWork> jobs =
+  public PageRequest.Slice<ArchivedJobOrOperation> jobs(AccountId account, PageRequest page) {
+    List<ArchivedJobOrOperation> jobs =
         records.stream()
             .filter(work -> work.key().startsWith(CopyJob.KIND + account + "/"))
             .toList();
-    return new ListPage.Slice<>(
+    return new PageRequest.Slice<>(
         jobs.stream().skip(page.offset().orElse(0)).limit(page.limit().orElse(100)).toList(),
         jobs.size());
   }

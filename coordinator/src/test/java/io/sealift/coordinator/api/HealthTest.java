@@ -13,7 +13,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,8 @@ final class HealthTest {
             CompletableFuture.failedFuture(new EngineUnavailableException("late"));
     Command change = new Command.AcceptStore("east");
 
-    assertThat(health.watching(late).send(FakeJournal.ALICE, new Traces().begin(), change))
+    assertThat(
+            health.watching(late).send(FakeJournal.ALICE, new TraceParentFactory().begin(), change))
         .isCompletedExceptionally();
 
     assertThat(health.whyNotReady()).contains("the last change: was not decided in time");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
@@ -48,7 +48,7 @@ final class ListTagResourcesTest {
         image.withAttributes(
             new Image.Attributes(image.attributes().name(), Optional.empty(), group, tags)));
     api.cluster.put(
-        new SnapshotProfile(
+        new SnapshotAttributes(
             new SnapshotId("s-" + id), Optional.empty(), group, tags, Optional.empty()));
   }
 

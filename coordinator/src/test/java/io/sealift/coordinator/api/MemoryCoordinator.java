@@ -8,7 +8,7 @@ import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.DirectiveMessage;
@@ -138,7 +138,7 @@ public final class MemoryCoordinator implements AutoCloseable {
 
   /** Moves all jobs to the front of the archive, and returns their ids in this order. */
   public List<String> archiveJobs() {
-    List<ArchivedWork> archived = engine.archiveJobs();
+    List<ArchivedJobOrOperation> archived = engine.archiveJobs();
     api.archive.records.addAll(0, archived);
     return archived.stream()
         .map(work -> ((CopyJob) work.entities().get(0)).jobId().value())

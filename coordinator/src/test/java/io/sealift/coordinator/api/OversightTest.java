@@ -6,7 +6,7 @@ import static io.sealift.coordinator.api.FakeJournal.ALICE;
 import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.Operation;
@@ -41,7 +41,7 @@ final class OversightTest extends ProblemsFixture {
       assertThat(api.send(ADMIN_KEY, "POST", path + "?account=alice", "").status()).isEqualTo(400);
     }
     assertThat(List.of(VersionApi.SHARE_IMAGE, VersionApi.CHANGE_SHARES, VersionApi.DROP_SHARE))
-        .noneMatch(route -> Permissions.allowsImpersonation(route.toString()));
+        .noneMatch(route -> AccessKeyRestrictions.allowsImpersonation(route.toString()));
   }
 
   @Test

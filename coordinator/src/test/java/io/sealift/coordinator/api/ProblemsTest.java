@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.backup.ClusterBackups;
-import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
+import io.sealift.coordinator.backup.ClusterBackupService;
+import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameRecord;
@@ -263,7 +263,7 @@ final class ProblemsTest extends ProblemsFixture {
   @Test
   void backupsAndRestoresAreForAdministratorsAndWarningsComeLast() throws Exception {
     api.backups.runRound(
-        new ClusterBackups.SiteChannel(() -> true, region -> true, (region, message) -> {}));
+        new ClusterBackupService.SiteChannel(() -> true, region -> true, (region, message) -> {}));
     api.cluster.put(new Restore(NOW, List.of(EAST), false, 0, Optional.empty()));
 
     assertThat(problems(ADMIN_KEY))

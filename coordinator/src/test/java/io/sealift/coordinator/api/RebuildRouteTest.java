@@ -9,7 +9,7 @@ import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -59,8 +59,10 @@ final class RebuildRouteTest {
 
   @Test
   void whatItHasToTellIsInItsOperation() throws Exception {
-    RebuildTally tally =
-        RebuildTally.NONE.countAdded().countLeftAlone(new SnapshotId("s-1"), "it has no manifest");
+    RebuildProgress tally =
+        RebuildProgress.NONE
+            .countAdded()
+            .countLeftAlone(new SnapshotId("s-1"), "it has no manifest");
     api.cluster.put(
         Operation.begun(
                 new CopyJobId("j-rebuild"),

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Status;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Status;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestDigests;
@@ -96,7 +96,7 @@ final class SameWishTest {
     api = new ApiFixture(directory);
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
-    api.cluster.put(new ImageProfile(new ImageId("m-1"), Status.CURRENT, WINDOWS));
+    api.cluster.put(new ExtendedImageAttributes(new ImageId("m-1"), Status.CURRENT, WINDOWS));
     engine = new DecidingEngine(api.view);
     api.engine.decides(
         (account, command) -> {
@@ -192,7 +192,7 @@ final class SameWishTest {
                         new Copied(
                             image.attributes(),
                             image.keyReference(),
-                            ImageProfile.of(state, image.imageId()).traits()))
+                            ExtendedImageAttributes.of(state, image.imageId()).traits()))
                 .findFirst()
                 .orElseThrow());
   }

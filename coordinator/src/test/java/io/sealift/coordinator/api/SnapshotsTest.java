@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotId;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ final class SnapshotsTest {
   @Test
   void whatItsOwnerSaysOfOneIsShown() throws Exception {
     api.cluster.put(
-        new SnapshotProfile(
+        new SnapshotAttributes(
             new SnapshotId("s-root"),
             Optional.of("before the upgrade"),
             Optional.empty(),

@@ -15,12 +15,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** An audit log that a test can read. */
 public final class RecordedAudits {
   private final List<String> lines = new CopyOnWriteArrayList<>();
-  private final CoordinatorAudit audits;
+  private final CoordinatorAuditLogger audits;
 
   /** An empty one, that knows one key, of the region south. */
   public RecordedAudits(InstantSource clock) {
     this.audits =
-        new CoordinatorAudit(
+        new CoordinatorAuditLogger(
             new AuditTrail(
                 new AuditTrail.Destinations(lines::add),
                 "coordinator-1",
@@ -31,7 +31,7 @@ public final class RecordedAudits {
   }
 
   /** Where records are written. */
-  public CoordinatorAudit audits() {
+  public CoordinatorAuditLogger audits() {
     return audits;
   }
 

@@ -55,7 +55,7 @@ public final class FakeBranch {
   }
 
   /** Reports, lets the coordinator do one round, and answers its messages. */
-  public void round(ClusterBackups backups) throws IOException, InterruptedException {
+  public void round(ClusterBackupService backups) throws IOException, InterruptedException {
     backups.onAgentMessage(
         new AgentMessage.BackupsChecked(
             agent,
@@ -69,7 +69,7 @@ public final class FakeBranch {
             Optional.empty()));
     List<ViewMessage> sent = new ArrayList<>();
     backups.runRound(
-        new ClusterBackups.SiteChannel(
+        new ClusterBackupService.SiteChannel(
             () -> true, region::equals, (to, message) -> sent.add(message)));
     for (ViewMessage message : sent) {
       if (message instanceof ViewMessage.BackupWanted wanted) {

@@ -7,7 +7,7 @@ import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.api.AccountRole;
@@ -41,7 +41,7 @@ class JournalRestoreTest {
     }
 
     static Entry claim(long generation) {
-      return of(new EngineClaim(new Generation(generation), "c-1", NOW), generation);
+      return of(new EngineClaim(new EngineGeneration(generation), "c-1", NOW), generation);
     }
   }
 
@@ -56,7 +56,7 @@ class JournalRestoreTest {
           new RecordHeaders()
               .add(
                   JournalCodec.GENERATION_HEADER,
-                  JournalCodec.encode(new Generation(entry.generation()))));
+                  JournalCodec.encode(new EngineGeneration(entry.generation()))));
     }
     assertThat(writer.end()).isEqualTo(entries.length);
     return new JournalRestore("backup", () -> new ByteArrayInputStream(file.toByteArray()));
@@ -67,7 +67,7 @@ class JournalRestoreTest {
       JournalRestore backup, long seen, Map<String, Optional<Entity>> state) throws IOException {
     JournalSummary journal = new JournalSummary();
     backup.copy(
-        new Generation(seen),
+        new EngineGeneration(seen),
         NEW_KEY,
         NOW,
         record -> journal.read(record.key(), record.value(), record.headers(), state::put));

@@ -30,13 +30,13 @@ class ClusterCertificatesTest {
   private static final Duration YEAR = Duration.ofDays(365);
 
   private final ClusterStateReplica view = TestRegions.view(SOUTH);
-  private final AuthoritySettings own;
+  private final CertificateAuthoritySettings own;
   private final ClusterCertificates certificates;
   private final CertificateAuthority foreign;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
   ClusterCertificatesTest(@TempDir Path directory) throws IOException {
-    own = new AuthoritySettings(directory, YEAR, Optional.empty(), Optional.empty());
+    own = new CertificateAuthoritySettings(directory, YEAR, Optional.empty(), Optional.empty());
     own.at(now).createAuthority();
     foreign = new CertificateAuthority(CertificateAuthority.create("other", now, YEAR));
     certificates = new ClusterCertificates(Optional.of(own), "kafka:9092", view, () -> now);

@@ -8,7 +8,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.RetainedVersions;
@@ -50,7 +50,7 @@ class AbsentRegionTest {
   }
 
   private void lose(Image image) {
-    new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
+    new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
         .markLost(cluster.state.snapshot(image.snapshots().get(0)).orElseThrow());
   }
 

@@ -18,7 +18,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobState;
@@ -61,7 +61,7 @@ class ArchiveTest {
     assertThat(cluster.state.target(target.id())).isEmpty();
     assertThat(cluster.state.find(TargetHistory.KIND + target.id())).isEmpty();
     assertThat(cluster.image(target).status()).isEqualTo(ImageStatus.AVAILABLE);
-    ArchivedWork archived =
+    ArchivedJobOrOperation archived =
         cluster.last.archived().stream()
             .filter(work -> work.key().equals("job/acme/" + target.jobId()))
             .findFirst()
@@ -105,7 +105,7 @@ class ArchiveTest {
 
     assertThat(cluster.state.operation(operation)).isEmpty();
     assertThat(cluster.last.archived())
-        .extracting(ArchivedWork::key)
+        .extracting(ArchivedJobOrOperation::key)
         .contains("operation/acme/" + operation);
   }
 

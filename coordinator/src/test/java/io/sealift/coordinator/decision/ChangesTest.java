@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.state.CopyTask.Segment;
+import io.sealift.coordinator.decision.batch.BatchChanges;
+import io.sealift.coordinator.state.AgentTask.Segment;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
@@ -43,11 +43,11 @@ class ChangesTest {
             new AgentId("agent-2"),
             target.snapshots().get(0),
             cluster.receipt(0, attempt, 100));
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     cluster.decider().report(changes, late, cluster.now);
     assertThat(cluster.state.work().pending(target.id())).hasSize(1);
 
-    changes.undo(Changes.Savepoint.START);
+    changes.undo(BatchChanges.Savepoint.START);
 
     assertThat(cluster.state.work().pending(target.id()))
         .containsExactlyInAnyOrderElementsOf(pending);
@@ -56,12 +56,12 @@ class ChangesTest {
   @Test
   void onlyWhatCameAfterTheMarkIsUndone() {
     Image image = cluster.image(0);
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     command(changes, "first", new Command.SubmitCopy(copy("t-1", image, to(SOUTH))));
     Map<String, Entity> entities = new TreeMap<>(cluster.state.entities());
     var records = changes.records();
     var events = List.copyOf(changes.events());
-    Changes.Savepoint first = changes.savepoint();
+    BatchChanges.Savepoint first = changes.savepoint();
     command(changes, "second", new Command.SubmitCopy(copy("t-2", image, to(WEST))));
     assertThat(changes.events()).hasSizeGreaterThan(events.size());
 
@@ -72,7 +72,7 @@ class ChangesTest {
     assertThat(changes.events()).isEqualTo(events);
   }
 
-  private void command(Changes changes, String id, Command command) {
+  private void command(BatchChanges changes, String id, Command command) {
     cluster
         .decider()
         .command(changes, new CommandMessage(id, ACME, command, Optional.empty()), cluster.now);

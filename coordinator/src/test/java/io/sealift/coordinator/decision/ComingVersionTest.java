@@ -11,10 +11,10 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.query.ImageNameQuery;
 import io.sealift.coordinator.query.ImageNameReader;
 import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.query.ListPage;
-import io.sealift.coordinator.query.NameQuery;
+import io.sealift.coordinator.query.PageRequest;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
@@ -84,8 +84,9 @@ class ComingVersionTest {
             new CatalogReader(progress, agents),
             new JobReader(progress, agents, Duration.ZERO),
             cluster.policy.catalog());
-    NameQuery all =
-        new NameQuery(empty(), empty(), empty(), empty(), empty(), new ListPage(empty(), empty()));
+    ImageNameQuery all =
+        new ImageNameQuery(
+            empty(), empty(), empty(), empty(), empty(), new PageRequest(empty(), empty()));
 
     NameJson named = reader.names(cluster.state, ACME, empty(), all, cluster.now).shown().get(0);
 

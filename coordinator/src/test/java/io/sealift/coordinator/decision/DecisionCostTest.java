@@ -19,7 +19,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccountId;
@@ -120,8 +120,8 @@ class DecisionCostTest {
         image();
         TestImages.twin(cluster, disk, Optional.of(inRegion));
         SnapshotId other = TestImages.twin(cluster, disk, Optional.empty());
-        SnapshotProfile profile =
-            SnapshotProfile.of(cluster.state, other).withResourceGroup(Optional.of("rg-1"));
+        SnapshotAttributes profile =
+            SnapshotAttributes.of(cluster.state, other).withResourceGroup(Optional.of("rg-1"));
         cluster.state.apply(profile.key(), profile);
       }
       cluster.journal.clear();

@@ -13,8 +13,8 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.message.JobDirectiveFactory;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -45,9 +45,9 @@ class DispatchTest {
         account, new Command.SubmitCopy(copy(token, image, priority, Optional.empty(), to(SOUTH))));
   }
 
-  private List<CopyTask> segments() {
-    return cluster.state.all(CopyTask.class, CopyTask.KIND).stream()
-        .filter(task -> task.work() instanceof CopyTask.Segment)
+  private List<AgentTask> segments() {
+    return cluster.state.all(AgentTask.class, AgentTask.KIND).stream()
+        .filter(task -> task.work() instanceof AgentTask.Segment)
         .toList();
   }
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
@@ -47,7 +47,7 @@ import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SnapshotCommit;
+import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -82,7 +82,7 @@ final class FakeRegions {
   final List<JobEventMessage> events = new ArrayList<>();
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   Duration clockError = Duration.ZERO;
-  Changes last = new Changes(state, now);
+  BatchChanges last = new BatchChanges(state, now);
   final EnginePolicy policy;
   private final Map<String, TransferTicket> signed = new HashMap<>();
   private EngineDecider decider;
@@ -115,13 +115,13 @@ final class FakeRegions {
   }
 
   private void claim() {
-    Changes changes = new Changes(state, now);
+    BatchChanges changes = new BatchChanges(state, now);
     decider.ownershipClaimed(changes, now);
     journal.addAll(changes.records().entrySet());
   }
 
   // One batch of one input, as the engine makes it.
-  private void decided(Changes changes) {
+  private void decided(BatchChanges changes) {
     decider.advance(changes, now.plus(clockError));
     last = changes;
     events.addAll(changes.events());
@@ -145,7 +145,7 @@ final class FakeRegions {
 
   void pass(Duration time) {
     now = now.plus(time);
-    decided(new Changes(state, now));
+    decided(new BatchChanges(state, now));
   }
 
   /** Time passes, and the region's agents are heard all the time. */
@@ -157,7 +157,7 @@ final class FakeRegions {
   }
 
   void joined(RegionId region) {
-    Changes changes = new Changes(state, now);
+    BatchChanges changes = new BatchChanges(state, now);
     decider.agentJoined(changes, region, now);
     decided(changes);
   }
@@ -168,7 +168,7 @@ final class FakeRegions {
 
   void agent(RegionId region, String id, int slots, int freeSlots) {
     decider.agentRegistered(TestAgents.agent(id, region, slots, freeSlots, now), now);
-    decided(new Changes(state, now));
+    decided(new BatchChanges(state, now));
   }
 
   CommandOutcome command(AccountId account, Command command) {
@@ -176,7 +176,7 @@ final class FakeRegions {
   }
 
   CommandOutcome command(CommandMessage message) {
-    Changes changes = new Changes(state, now);
+    BatchChanges changes = new BatchChanges(state, now);
     decider.command(changes, message, now.plus(clockError));
     decided(changes);
     return state.find(CommandOutcome.class, CommandOutcome.key(message.commandId())).orElseThrow();
@@ -198,7 +198,7 @@ final class FakeRegions {
   }
 
   void request(AccountId account, CopyRequest request) {
-    Changes changes = new Changes(state, now);
+    BatchChanges changes = new BatchChanges(state, now);
     var sent = new RefusedRequest.RecordPosition(0, 7, empty());
     decider.request(changes, account, request, sent, now.plus(clockError));
     decided(changes);
@@ -209,7 +209,7 @@ final class FakeRegions {
   }
 
   void report(List<ReportMessage> messages) {
-    Changes changes = new Changes(state, now);
+    BatchChanges changes = new BatchChanges(state, now);
     messages.forEach(message -> decider.report(changes, message, now.plus(clockError)));
     decided(changes);
   }
@@ -270,7 +270,7 @@ final class FakeRegions {
     }
   }
 
-  CommittedSnapshot committed(SnapshotCommit commit) {
+  CommittedSnapshot committed(SnapshotToCommit commit) {
     SnapshotId id = commit.plan().snapshotId();
     return CommittedSnapshot.of(
         id, commit.plan().geometry(), state.segments().of(id).values(), "ab".repeat(32), 1);
@@ -418,7 +418,7 @@ final class FakeRegions {
   }
 
   /** For tests that call one decider directly. */
-  DecisionContext context(Changes changes) {
+  DecisionContext context(BatchChanges changes) {
     return new DecisionContext(
         changes,
         decider.policy(),

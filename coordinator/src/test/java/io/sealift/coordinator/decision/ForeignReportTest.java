@@ -8,7 +8,7 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -47,14 +47,14 @@ class ForeignReportTest {
     return cluster.take(TaskMessage.PrepareTarget.class);
   }
 
-  private CopyTask journaled(TaskMessage task) {
-    return cluster.state.find(CopyTask.class, CopyTask.KIND + task.head().taskId()).orElseThrow();
+  private AgentTask journaled(TaskMessage task) {
+    return cluster.state.find(AgentTask.class, AgentTask.KIND + task.head().taskId()).orElseThrow();
   }
 
   @Test
   void itFailsNoTask() {
     TaskMessage task = preparation();
-    CopyTask before = journaled(task);
+    AgentTask before = journaled(task);
 
     cluster.report(
         new ReportMessage.AttemptFailed(

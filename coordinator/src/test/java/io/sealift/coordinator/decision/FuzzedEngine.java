@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.problem.FuzzedProblems;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -99,7 +99,7 @@ public final class FuzzedEngine {
   /** Whether the engine changes its state for this report, and does not ignore it. */
   public static boolean counts(ReportMessage report) {
     FakeRegions cluster = cluster(momentOf(report));
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     cluster.decider().report(changes, report, cluster.now);
     return !changes.isEmpty();
   }
@@ -149,7 +149,7 @@ public final class FuzzedEngine {
   public static AgentMessage agent(AgentMessage message) {
     FakeRegions cluster = cluster(afterTheCopy());
     LiveAgents agents = new LiveAgents();
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     if (message instanceof AgentMessage.AgentRegistered agent) {
       agents.recordRegistration(agent, cluster.now);
       if (cluster.decider().acceptsStore(changes, agent, cluster.now)) {

@@ -9,9 +9,9 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -68,11 +68,12 @@ class ImportedFromTest {
     web.work();
 
     assertThat(web.version(2).importedFrom()).contains(FILE);
-    assertThat(ImageProfile.of(web.cluster.state, web.image(2, SOUTH).imageId()).traits())
+    assertThat(
+            ExtendedImageAttributes.of(web.cluster.state, web.image(2, SOUTH).imageId()).traits())
         .extracting(
-            ImageProfile.Traits::platform,
-            ImageProfile.Traits::architecture,
-            ImageProfile.Traits::bootMode)
+            ExtendedImageAttributes.Traits::platform,
+            ExtendedImageAttributes.Traits::architecture,
+            ExtendedImageAttributes.Traits::bootMode)
         .containsExactly(Optional.of("Debian"), Optional.of("arm64"), Optional.of("UEFI"));
   }
 

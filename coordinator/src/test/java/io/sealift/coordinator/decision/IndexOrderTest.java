@@ -14,13 +14,13 @@ import io.sealift.coordinator.command.RosStackCommand.DeleteStack;
 import io.sealift.coordinator.command.RosStackCommand.KeptImages;
 import io.sealift.coordinator.command.RosStackCommand.OnFailure;
 import io.sealift.coordinator.command.RosStackCommand.StackRequest;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.SnapshotId;
@@ -72,8 +72,8 @@ class IndexOrderTest {
   }
 
   private void putInGroup(SnapshotId id) {
-    SnapshotProfile profile =
-        SnapshotProfile.of(cluster.state, id).withResourceGroup(Optional.of("rg-1"));
+    SnapshotAttributes profile =
+        SnapshotAttributes.of(cluster.state, id).withResourceGroup(Optional.of("rg-1"));
     cluster.state.apply(profile.key(), profile);
   }
 
@@ -108,7 +108,8 @@ class IndexOrderTest {
     RosStack last = stack("last", Optional.of(20));
     Instant later = cluster.now.plus(Duration.ofMinutes(21));
 
-    assertThat(cluster.decider().due(new Changes(cluster.state, later), later, skipped::contains))
+    assertThat(
+            cluster.decider().due(new BatchChanges(cluster.state, later), later, skipped::contains))
         .map(Decision::subject)
         .contains(last.key())
         .doesNotContainAnyElementsOf(skipped);

@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
@@ -25,7 +25,7 @@ class KeyDirectivesTest {
   void aChangedKeyRingDoesNotSendTheRegionsKeysAgain() {
     FakeRegions cluster = new FakeRegions();
     RegionId region = new RegionId("south");
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     changes.put(
         new RegionKey(
             new KeyDescription(
@@ -58,7 +58,7 @@ class KeyDirectivesTest {
   void agentsLearnOfTheFirstDiskUnderVault() {
     FakeRegions cluster = new FakeRegions();
     Snapshot disk = cluster.image(0).disks(cluster.state).findFirst().orElseThrow();
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     WrappedKey underVault = new WrappedKey(new KeyId("key-1"), 1, "dmF1bHQ6djE6AAAA");
 
     changes.put(

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.BackupSigners;
@@ -73,7 +73,7 @@ class KeyRingTest {
 
   @BeforeEach
   void imagesUnderTwoVersionsOfAKey() {
-    new Changes(cluster.state, cluster.now)
+    new BatchChanges(cluster.state, cluster.now)
         .put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
     report(AGENT, IN_ORDER);
     key = cluster.key(ACME, NORTH);
@@ -360,7 +360,7 @@ class KeyRingTest {
 
   @Test
   void agentsMayDestroyKeysOnlyAfterTheRestoreIsConfirmed() {
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     changes.put(new Restore(cluster.now, List.of(NORTH), false, 0, Optional.empty()));
     assertThat(KeyDirectiveFactory.all(cluster.state))
         .endsWith(

@@ -16,8 +16,8 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Snapshot;
@@ -82,7 +82,7 @@ class LifecycleTest {
     assertThat(cluster.image(target).status()).isEqualTo(ImageStatus.AVAILABLE);
     assertThat(cluster.snapshot(target).status()).isEqualTo(Snapshot.Status.AVAILABLE);
     assertThat(cluster.job(job).state()).isEqualTo(JobState.SUCCEEDED);
-    assertThat(cluster.state.all(CopyTask.class, CopyTask.KIND)).isEmpty();
+    assertThat(cluster.state.all(AgentTask.class, AgentTask.KIND)).isEmpty();
   }
 
   @Test
@@ -150,7 +150,7 @@ class LifecycleTest {
       cluster.work();
       assertThat(cluster.state.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND))
           .isEmpty();
-      assertThat(cluster.state.all(CopyTask.class, CopyTask.KIND)).isEmpty();
+      assertThat(cluster.state.all(AgentTask.class, AgentTask.KIND)).isEmpty();
     }
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.CatalogReader;
@@ -58,8 +58,8 @@ class LostStateTest {
     older = cluster.state.entities();
   }
 
-  private Changes changes() {
-    return new Changes(cluster.state, cluster.now);
+  private BatchChanges changes() {
+    return new BatchChanges(cluster.state, cluster.now);
   }
 
   private void start(JournalPosition marked) {
@@ -81,7 +81,7 @@ class LostStateTest {
   }
 
   private boolean alarms(SignedJournalPosition seen) {
-    Changes changes = changes();
+    BatchChanges changes = changes();
     cluster.decider().positionShown(changes, SOUTH, seen, cluster.now);
     return !changes.isEmpty();
   }

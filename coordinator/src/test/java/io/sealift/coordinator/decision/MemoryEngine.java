@@ -5,7 +5,7 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
@@ -13,7 +13,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestDigests;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
@@ -211,9 +211,9 @@ public final class MemoryEngine {
   }
 
   /** Removes all jobs from the journal, and returns them as records of the archive. */
-  public synchronized List<ArchivedWork> archiveJobs() {
-    Changes changes = new Changes(cluster.state, cluster.now);
-    regions.jobs().forEach(job -> changes.archive(ArchivedWork.of(cluster.state, job)));
+  public synchronized List<ArchivedJobOrOperation> archiveJobs() {
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
+    regions.jobs().forEach(job -> changes.archive(ArchivedJobOrOperation.of(cluster.state, job)));
     cluster.journal.addAll(changes.records().entrySet());
     work();
     return changes.archived();

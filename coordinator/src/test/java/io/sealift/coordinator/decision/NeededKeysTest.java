@@ -5,7 +5,7 @@ import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.key.KeyDirectiveFactory;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
@@ -56,7 +56,7 @@ class NeededKeysTest {
 
   @BeforeEach
   void anImageThatOnlyTheStoreHas() {
-    new Changes(cluster.state, cluster.now)
+    new BatchChanges(cluster.state, cluster.now)
         .put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
     cluster.agents(NORTH, 4, 4);
     ringHas(List.of());
@@ -194,7 +194,7 @@ class NeededKeysTest {
 
   @Test
   void theRingOfAnUnknownStoreIsGivenUpOnlyOnce() {
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     var missing = new KeyRingRecord.Problem(KeyRingCondition.MISSING, TestStores.AGENT, "no ring");
     changes.put(new PreexistingSnapshotsMarker(NORTH));
     changes.put(
@@ -232,7 +232,7 @@ class NeededKeysTest {
 
   @Test
   void noKeyIsRotatedBeforeARestoredJournalIsComparedWithTheStore() {
-    new Changes(cluster.state, cluster.now)
+    new BatchChanges(cluster.state, cluster.now)
         .put(new Restore(cluster.now, List.of(), false, 0, Optional.empty()));
 
     assertThat(agentsMayRotate()).isFalse();
@@ -253,7 +253,7 @@ class NeededKeysTest {
             Optional.empty(),
             true);
     stores.replaceJournal(Map.of());
-    new Changes(cluster.state, cluster.now)
+    new BatchChanges(cluster.state, cluster.now)
         .put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
     cluster.agents(NORTH, 4, 4);
     cluster.report(start);
@@ -273,10 +273,10 @@ class NeededKeysTest {
   @Test
   void aKeyAndAnImageThatARebuildAddsAgainAreNoLongerWithdrawn() {
     RegionKey removed = cluster.key(key).orElseThrow();
-    new Changes(cluster.state, cluster.now).remove(removed.key());
+    new BatchChanges(cluster.state, cluster.now).remove(removed.key());
     stores.keys.add(removed.description());
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
-    Map<AccessRight, Changes.RightStatus> told = new HashMap<>();
+    Map<AccessRight, BatchChanges.RightStatus> told = new HashMap<>();
 
     for (ReportMessage report : stores.reports(cluster.take(TaskMessage.ReadManifests.class))) {
       cluster.report(report);
@@ -284,7 +284,7 @@ class NeededKeysTest {
     }
 
     assertThat(told)
-        .containsEntry(AccessRight.key(key), Changes.RightStatus.RESTORED)
-        .containsEntry(AccessRight.image(newer.imageId()), Changes.RightStatus.RESTORED);
+        .containsEntry(AccessRight.key(key), BatchChanges.RightStatus.RESTORED)
+        .containsEntry(AccessRight.image(newer.imageId()), BatchChanges.RightStatus.RESTORED);
   }
 }

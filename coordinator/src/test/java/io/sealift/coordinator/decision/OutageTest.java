@@ -14,7 +14,7 @@ import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AgentId;
@@ -122,10 +122,10 @@ class OutageTest {
     assertThat(cluster.state.segments().of(target.snapshots().get(0))).hasSize(3);
     assertThat(cluster.state.work().tasksOf(target.id()))
         .singleElement()
-        .extracting(CopyTask::outage)
+        .extracting(AgentTask::outage)
         .isEqualTo(
             Optional.of(
-                new CopyTask.Outage(
+                new AgentTask.Outage(
                     FailureCode.SOURCE_UNREACHABLE,
                     "region south-1 reports: \"because\"",
                     cluster.now)));
@@ -145,7 +145,7 @@ class OutageTest {
       cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), code);
     }
 
-    assertThat(outages(job)).extracting(CopyTask.Outage::code).containsExactly(code);
+    assertThat(outages(job)).extracting(AgentTask.Outage::code).containsExactly(code);
     assertThat(cluster.target(job, SOUTH).state()).isInstanceOf(TargetState.Preflight.class);
     assertThat(cluster.target(job, SOUTH).failedAttempts()).isZero();
     cluster.pass(Duration.ofSeconds(16));
@@ -153,7 +153,7 @@ class OutageTest {
     assertThat(outages(job)).isEmpty();
   }
 
-  private List<CopyTask.Outage> outages(CopyJobId job) {
+  private List<AgentTask.Outage> outages(CopyJobId job) {
     return cluster.state.work().tasksOf(cluster.target(job, SOUTH).id()).stream()
         .flatMap(task -> task.outage().stream())
         .toList();
@@ -183,7 +183,9 @@ class OutageTest {
 
     cluster.running(first, 1);
     cluster.running(second, 0);
-    assertThat(outages(job)).extracting(CopyTask.Outage::code).containsExactly(FailureCode.STALLED);
+    assertThat(outages(job))
+        .extracting(AgentTask.Outage::code)
+        .containsExactly(FailureCode.STALLED);
 
     cluster.running(second, 1);
     assertThat(outages(job)).isEmpty();
@@ -198,7 +200,7 @@ class OutageTest {
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.STALLED);
     assertThat(cluster.state.work().tasksOf(cluster.target(job, NORTH).id()))
         .singleElement()
-        .matches(CopyTask::hasStalled);
+        .matches(AgentTask::hasStalled);
 
     outage(FailureCode.STALLED, Duration.ofMinutes(1));
     assertThat(cluster.target(job, NORTH).state()).isInstanceOf(TargetState.CreateFailed.class);

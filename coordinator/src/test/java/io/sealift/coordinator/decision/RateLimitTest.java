@@ -7,7 +7,7 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.state.Image;
@@ -159,7 +159,7 @@ class RateLimitTest {
             .jobId();
     Set<String> failed = new HashSet<>();
     joins("agent-2", SOUTH);
-    Changes failing = new Changes(cluster.state, cluster.now);
+    BatchChanges failing = new BatchChanges(cluster.state, cluster.now);
     for (Decision decision : cluster.decider().due(failing, cluster.now, subject -> false)) {
       decision.work().run();
       if (failed.isEmpty() && failing.directedJobs().contains(south)) {
@@ -169,7 +169,7 @@ class RateLimitTest {
 
     joins("agent-3", SOUTH);
     joins("agent-3", FakeRegions.WEST);
-    Changes next = new Changes(cluster.state, cluster.now);
+    BatchChanges next = new BatchChanges(cluster.state, cluster.now);
     cluster.decider().due(next, cluster.now, failed::contains).forEach(each -> each.work().run());
 
     assertThat(next.directedJobs()).containsExactly(west);

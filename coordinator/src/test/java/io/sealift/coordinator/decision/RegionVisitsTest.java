@@ -9,9 +9,9 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.RegionWorkQueue;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -34,7 +34,7 @@ class RegionVisitsTest {
 
   private static Set<RegionId> servedInNextTurn(FakeRegions cluster) {
     cluster.pass(Duration.ZERO);
-    return Set.copyOf(cluster.last.tasks().stream().map(CopyTask::region).toList());
+    return Set.copyOf(cluster.last.tasks().stream().map(AgentTask::region).toList());
   }
 
   @Test
@@ -81,10 +81,10 @@ class RegionVisitsTest {
     cluster.creating(copy("t", cluster.image(0), to(SOUTH)), ACME);
     register(cluster, SOUTH, 1);
     assertThat(servedInNextTurn(cluster)).containsExactly(SOUTH);
-    Changes dispatched = cluster.last;
+    BatchChanges dispatched = cluster.last;
     assertThat(servedInNextTurn(cluster)).isEmpty();
 
-    dispatched.undo(Changes.Savepoint.START);
+    dispatched.undo(BatchChanges.Savepoint.START);
 
     assertThat(servedInNextTurn(cluster)).containsExactly(SOUTH);
   }

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.SnapshotRepairCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
@@ -19,7 +19,7 @@ import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -82,7 +82,7 @@ class RepairTest {
   @Test
   void aDamagedSnapshotIsSwappedInAllItsImagesAndDeletedOnlyThen() {
     Image twin = TestImages.twin(cluster, image);
-    put(SnapshotProfile.of(cluster.state, disk).withTags(Map.of("a", "b")));
+    put(SnapshotAttributes.of(cluster.state, disk).withTags(Map.of("a", "b")));
     Snapshot old = cluster.state.snapshot(disk).orElseThrow();
     world.copy(image, SOUTH);
     world.damage(image);
@@ -102,7 +102,7 @@ class RepairTest {
     assertRepaired();
     assertThat(world.now(twin).snapshots()).isEqualTo(world.now(image).snapshots());
     Snapshot made = cluster.state.snapshot(world.now(image).snapshots().get(0)).orElseThrow();
-    assertThat(SnapshotProfile.of(cluster.state, made.snapshotId()).tags()).containsKey("a");
+    assertThat(SnapshotAttributes.of(cluster.state, made.snapshotId()).tags()).containsKey("a");
     assertThat(made)
         .usingRecursiveComparison()
         .comparingOnlyFields("name", "keyReference", "digest", "compressed", "source")
@@ -220,7 +220,7 @@ class RepairTest {
     Image copy = world.copy(image, SOUTH);
     for (Image each : List.of(image, copy)) {
       Snapshot broken = cluster.state.snapshot(each.snapshots().get(0)).orElseThrow();
-      new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
+      new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
           .markDamaged(broken, "a flipped bit");
     }
 
@@ -289,7 +289,7 @@ class RepairTest {
   @Test
   void aLostImageIsRepairedOnlyOnRequest() {
     world.copy(image, SOUTH);
-    new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
+    new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
         .markLost(cluster.state.snapshot(disk).orElseThrow());
     assertNoRepairWithin(Duration.ofMinutes(1));
 

@@ -8,9 +8,9 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command.Action;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
@@ -156,7 +156,7 @@ class ReportTest {
     cluster.perform(task);
 
     assertThat(cluster.state.find(PendingSnapshotDeletion.key(snapshot()))).isEmpty();
-    assertThat(cluster.state.all(CopyTask.class, CopyTask.KIND)).isEmpty();
+    assertThat(cluster.state.all(AgentTask.class, AgentTask.KIND)).isEmpty();
   }
 
   @Test
@@ -195,7 +195,7 @@ class ReportTest {
   void aTaskTakenBackInItsBatchIsNotPublished() {
     cluster.perform(cluster.take(TaskMessage.CopySegment.class));
     TaskMessage.CopySegment last = cluster.take(TaskMessage.CopySegment.class);
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     cluster.decider().report(changes, sealed(last.head(), snapshot(), last.segment()), cluster.now);
     assertThat(changes.tasks()).hasSize(1);
 

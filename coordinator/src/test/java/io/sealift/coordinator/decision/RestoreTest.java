@@ -13,7 +13,7 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RosStackCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -191,7 +191,7 @@ class RestoreTest {
         .forEach(cluster::report);
 
     assertThat(cluster.last.rights())
-        .containsEntry(AccessRight.image(image.imageId()), Changes.RightStatus.RESTORED);
+        .containsEntry(AccessRight.image(image.imageId()), BatchChanges.RightStatus.RESTORED);
   }
 
   @Test

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -114,7 +114,7 @@ class RetentionTest {
   void aVersionThatIsDamagedEverywhereDoesNotCount() {
     for (RegionId region : List.of(NORTH, SOUTH)) {
       Snapshot disk = cluster.state.snapshot(web.image(2, region).snapshots().get(0)).orElseThrow();
-      new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
+      new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
           .markDamaged(disk, "a flipped bit");
     }
 

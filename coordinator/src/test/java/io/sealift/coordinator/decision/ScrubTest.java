@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -100,7 +100,7 @@ class ScrubTest {
     world.pass(Duration.ofMinutes(1));
     cluster.perform(cluster.take(VerifySnapshots.class));
 
-    cluster.state.apply(CopyTask.KIND + cluster.take(VerifySnapshots.class).head().taskId(), null);
+    cluster.state.apply(AgentTask.KIND + cluster.take(VerifySnapshots.class).head().taskId(), null);
     put(new Restore(cluster.now, List.of(), false, 0, Optional.empty()));
     cluster.takeOver(cluster.policy);
     world.agents();

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
-import io.sealift.coordinator.rules.SeedKeyPermissions;
+import io.sealift.coordinator.rules.SeedKeyRestrictions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -42,7 +42,7 @@ final class SeedKeyTest {
 
   private final TestName web = new TestName();
   private final FakeRegions cluster = web.cluster;
-  private final SeedKeyPermissions key = new SeedKeyPermissions(cluster.state, ACME, SCOPE);
+  private final SeedKeyRestrictions key = new SeedKeyRestrictions(cluster.state, ACME, SCOPE);
 
   @BeforeEach
   void createKeyAndFirstVersion() {

@@ -11,7 +11,7 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.HubRouting;
-import io.sealift.coordinator.rules.ImportVerdict;
+import io.sealift.coordinator.rules.ImportVersionMatch;
 import io.sealift.coordinator.rules.ImportVersionMatcher;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -224,7 +224,7 @@ final class SeedTest {
     assertThat(verdict(request("a", SOUTH), onlySouth).seed()).isPresent();
   }
 
-  private ImportVerdict verdict(ImportRequest request, Predicate<Image> isInScope) {
+  private ImportVersionMatch verdict(ImportRequest request, Predicate<Image> isInScope) {
     return new ImportVersionMatcher(cluster.state, ACME, request, isInScope).verdict();
   }
 }

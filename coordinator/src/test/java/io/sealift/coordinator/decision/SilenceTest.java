@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -40,10 +40,10 @@ class SilenceTest {
     return task;
   }
 
-  private CopyTask task(TaskMessage message) {
+  private AgentTask task(TaskMessage message) {
     return cluster
         .state
-        .find(CopyTask.class, CopyTask.KIND + message.head().taskId())
+        .find(AgentTask.class, AgentTask.KIND + message.head().taskId())
         .orElseThrow();
   }
 

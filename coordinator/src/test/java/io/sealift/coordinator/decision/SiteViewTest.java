@@ -77,8 +77,8 @@ class SiteViewTest {
   private long offset;
 
   SiteViewTest() throws IOException {
-    ViewPublisher.Journal journal =
-        new ViewPublisher.Journal() {
+    ViewPublisher.StateSource journal =
+        new ViewPublisher.StateSource() {
           @Override
           public long changes() {
             return offset;

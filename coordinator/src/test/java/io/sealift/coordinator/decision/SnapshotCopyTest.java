@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
@@ -73,9 +73,9 @@ final class SnapshotCopyTest {
     SnapshotId copy = copied(named(Optional.of("web-root"), Optional.of(30)));
 
     assertThat(snapshot(copy).name()).isEqualTo("web-root");
-    assertThat(SnapshotProfile.of(cluster.state, copy))
+    assertThat(SnapshotAttributes.of(cluster.state, copy))
         .isEqualTo(
-            new SnapshotProfile(
+            new SnapshotAttributes(
                 copy,
                 Optional.of("before the upgrade"),
                 Optional.of("rg-1"),
@@ -88,7 +88,7 @@ final class SnapshotCopyTest {
     SnapshotId copy = copied(named(Optional.empty(), Optional.empty()));
 
     assertThat(snapshot(copy).name()).isEqualTo(snapshot(source).name());
-    assertThat(SnapshotProfile.of(cluster.state, copy).retentionDays()).isEmpty();
+    assertThat(SnapshotAttributes.of(cluster.state, copy).retentionDays()).isEmpty();
   }
 
   @ParameterizedTest

@@ -23,8 +23,8 @@ import io.sealift.coordinator.command.RosStackCommand.OnFailure;
 import io.sealift.coordinator.command.RosStackCommand.StackRequest;
 import io.sealift.coordinator.command.RosStackCommand.UpdateStack;
 import io.sealift.coordinator.decision.EcsCommands.ServiceError;
+import io.sealift.coordinator.decision.batch.EngineClock;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.decision.batch.EngineTime;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
@@ -121,7 +121,7 @@ class StackTest {
 
     cluster.pass(Duration.ofMinutes(14));
     assertThat(stack(stack.stackId()).map(RosStack::isDeleted)).contains(true);
-    assertThat(EngineTime.after(cluster.state, Instant.EPOCH, 0).at(0, true))
+    assertThat(EngineClock.after(cluster.state, Instant.EPOCH, 0).at(0, true))
         .as("a new owner does not show the stack for longer")
         .isEqualTo(cluster.now.minus(Duration.ofMinutes(14)));
     cluster.pass(Duration.ofMinutes(2));

@@ -12,7 +12,7 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatusResolver;
@@ -49,14 +49,14 @@ class StoreTest {
   }
 
   private void offer(RegionId region, Optional<StoreIdentity> store) {
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     StoreOffered offer = new StoreOffered(new AgentId("agent-1"), region, store, cluster.now);
     cluster.decider().storeOffered(changes, offer, cluster.now);
     cluster.last = changes;
   }
 
   private boolean registers(RegionId region, Optional<StoreIdentity> store) {
-    Changes changes = new Changes(cluster.state, cluster.now);
+    BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     return cluster
         .decider()
         .acceptsStore(

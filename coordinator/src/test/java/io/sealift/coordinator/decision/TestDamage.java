@@ -8,7 +8,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationProblem;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
@@ -42,7 +42,7 @@ record TestDamage(FakeRegions cluster) {
   /** Reports a problem of the task's first snapshot. */
   void answer(TaskMessage.VerifySnapshots task, boolean isDamage) {
     var problem =
-        new SnapshotProblem(
+        new SnapshotVerificationProblem(
             task.snapshots().get(0).snapshotId(),
             isDamage,
             new UntrustedText("block 1 does not open"));

@@ -4,7 +4,7 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 
 import io.sealift.coordinator.TestCommands;
 import io.sealift.coordinator.command.SnapshotRepairCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
 import io.sealift.coordinator.decision.region.PostRestoreRecords;
 import io.sealift.coordinator.state.Account;
@@ -27,7 +27,7 @@ import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SignedRevocations;
-import io.sealift.protocol.message.SnapshotCommit;
+import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -80,7 +80,7 @@ final class TestStores {
     cluster.perform(task);
   }
 
-  void commit(SnapshotCommit commit) {
+  void commit(SnapshotToCommit commit) {
     Snapshot snapshot = cluster.state.snapshot(commit.plan().snapshotId()).orElseThrow();
     KeyReference key = snapshot.keyReference();
     manifests.putIfAbsent(
@@ -215,7 +215,7 @@ final class TestStores {
 
   void repair(Image image, int disk) {
     Snapshot broken = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
-    new SnapshotHealthUpdater(cluster.context(new Changes(cluster.state, cluster.now)))
+    new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
         .markDamaged(broken, "a flipped bit");
     cluster.now = cluster.now.plusSeconds(1);
     cluster.done(

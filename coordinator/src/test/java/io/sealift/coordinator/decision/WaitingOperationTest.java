@@ -15,7 +15,7 @@ import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.AccountRole;
@@ -88,14 +88,14 @@ class WaitingOperationTest {
         operation.key(),
         operation.withKind(
             RebuildScheduler.newRebuild(Operation.Effect.ADD)
-                .withTally(RebuildTally.NONE.countAdded())));
+                .withTally(RebuildProgress.NONE.countAdded())));
     assertThat(cluster.refusal(ACME, cancel)).contains("already added");
 
     cluster.state.apply(
         operation.key(),
         operation.withKind(
             new Operation.Rebuild(
-                Operation.Effect.ADD, RebuildTally.NONE, List.of(), true, List.of(), false)));
+                Operation.Effect.ADD, RebuildProgress.NONE, List.of(), true, List.of(), false)));
     assertThat(cluster.refusal(ACME, cancel)).contains("recovery needs");
   }
 

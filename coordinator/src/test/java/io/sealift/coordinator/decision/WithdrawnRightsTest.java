@@ -15,13 +15,13 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Status;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccessRight;
@@ -141,7 +141,7 @@ class WithdrawnRightsTest {
 
     assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.CreateFailed.class);
     assertThat(cluster.last.rights())
-        .containsEntry(AccessRight.image(image.imageId()), Changes.RightStatus.WITHDRAWN);
+        .containsEntry(AccessRight.image(image.imageId()), BatchChanges.RightStatus.WITHDRAWN);
     assertThat(refusal(copy.jobId(), Action.RETRY)).startsWith("CONFLICT jobId: ");
   }
 
@@ -193,7 +193,7 @@ class WithdrawnRightsTest {
     change("ak-bold", KeyChange.DISABLE);
     assertThat(cluster.last.rights())
         .containsExactly(
-            Map.entry(AccessRight.accessKey("ak-bold"), Changes.RightStatus.WITHDRAWN));
+            Map.entry(AccessRight.accessKey("ak-bold"), BatchChanges.RightStatus.WITHDRAWN));
     assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.Creating.class);
     change("ak-bold-2", KeyChange.DELETE);
 
@@ -203,7 +203,8 @@ class WithdrawnRightsTest {
         "account bold is disabled: it has no enabled access key");
     change("ak-bold", KeyChange.ENABLE);
     assertThat(cluster.last.rights())
-        .containsExactly(Map.entry(AccessRight.accessKey("ak-bold"), Changes.RightStatus.RESTORED));
+        .containsExactly(
+            Map.entry(AccessRight.accessKey("ak-bold"), BatchChanges.RightStatus.RESTORED));
   }
 
   @Test
@@ -223,9 +224,10 @@ class WithdrawnRightsTest {
   void aPausedCopyOfADeprecatedImageWaitsUntilItsOwnerRecommendsItAgain() {
     TargetCopy copy = boldsCopy();
     cluster.done(BOLD, new Command.ControlJob(copy.jobId(), Optional.empty(), Action.PAUSE));
-    ImageProfile current = ImageProfile.of(cluster.state, image.imageId());
+    ExtendedImageAttributes current = ExtendedImageAttributes.of(cluster.state, image.imageId());
     cluster.state.apply(
-        current.key(), new ImageProfile(image.imageId(), Status.DEPRECATED, current.traits()));
+        current.key(),
+        new ExtendedImageAttributes(image.imageId(), Status.DEPRECATED, current.traits()));
 
     assertThat(refusal(copy.jobId(), Action.RESUME))
         .isEqualTo(

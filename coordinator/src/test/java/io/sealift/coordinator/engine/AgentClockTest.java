@@ -7,7 +7,7 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -63,7 +63,7 @@ class AgentClockTest {
             registration,
             new RecordHeaders(),
             Optional.empty());
-    inputs.decision(record, new Changes(new ClusterState(), NOW), NOW).work().run();
+    inputs.decision(record, new BatchChanges(new ClusterState(), NOW), NOW).work().run();
     return decider.roster().slots(SOUTH, NOW);
   }
 

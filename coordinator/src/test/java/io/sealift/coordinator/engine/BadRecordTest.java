@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -130,7 +130,7 @@ class BadRecordTest {
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("records")
   void aBadRecordChangesNothingAndIsSetAside(String topic, String what, byte @Nullable [] value) {
-    Changes changes = new Changes(state, NOW);
+    BatchChanges changes = new BatchChanges(state, NOW);
 
     inputs.decision(new ConsumerRecord<>(topic, 0, 7, "a key", value), changes, NOW).work().run();
 
@@ -138,7 +138,7 @@ class BadRecordTest {
     assertThat(changes.tasks()).isEmpty();
     List<ProducerRecord<String, byte[]>> letters = inputs.deadLetters();
     assertThat(letters).hasSize(1);
-    if (value != null && value.length <= DeadLetter.MAX_VALUE_BYTES) {
+    if (value != null && value.length <= DeadLetterFactory.MAX_VALUE_BYTES) {
       assertThat(letters.get(0).value()).isEqualTo(value);
     }
     String reason =
@@ -153,8 +153,8 @@ class BadRecordTest {
     }
   }
 
-  private Changes decide(String topic, String text) {
-    Changes changes = new Changes(state, NOW);
+  private BatchChanges decide(String topic, String text) {
+    BatchChanges changes = new BatchChanges(state, NOW);
     inputs
         .decision(new ConsumerRecord<>(topic, 0, 7, "a key", text.getBytes(UTF_8)), changes, NOW)
         .work()

@@ -10,7 +10,7 @@ import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
@@ -31,7 +31,7 @@ import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.security.signature.Hashes;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -101,13 +101,14 @@ final class BadRequestRecordTest {
       String keyId, String date, String secret, byte[] value) {
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>(Topics.COPY_REQUESTS, 0, 7, "t-1", value);
-    record.headers().add(RecordSignature.ACCESS_KEY_ID, keyId.getBytes(UTF_8));
-    record.headers().add(RecordSignature.DATE, date.getBytes(UTF_8));
+    record.headers().add(KafkaRecordSignature.ACCESS_KEY_ID, keyId.getBytes(UTF_8));
+    record.headers().add(KafkaRecordSignature.DATE, date.getBytes(UTF_8));
     record
         .headers()
         .add(
-            RecordSignature.SIGNATURE,
-            RecordSignature.sign(secret, Topics.COPY_REQUESTS, keyId, date, value).getBytes(UTF_8));
+            KafkaRecordSignature.SIGNATURE,
+            KafkaRecordSignature.sign(secret, Topics.COPY_REQUESTS, keyId, date, value)
+                .getBytes(UTF_8));
     return record;
   }
 
@@ -115,8 +116,8 @@ final class BadRequestRecordTest {
     return signed("ak-alice", NOW.toString(), SECRET);
   }
 
-  private Changes decided(ConsumerRecord<String, byte[]> record) {
-    Changes changes = new Changes(state, NOW);
+  private BatchChanges decided(ConsumerRecord<String, byte[]> record) {
+    BatchChanges changes = new BatchChanges(state, NOW);
     inputs.decision(record, changes, NOW).work().run();
     assertThat(changes.records()).isEmpty();
     assertThat(changes.tasks()).isEmpty();
@@ -133,7 +134,8 @@ final class BadRequestRecordTest {
     assertThat(letters.get(0).value())
         .isEqualTo(
             Arrays.copyOf(
-                record.value(), Math.min(record.value().length, DeadLetter.MAX_VALUE_BYTES)));
+                record.value(),
+                Math.min(record.value().length, DeadLetterFactory.MAX_VALUE_BYTES)));
     assertThat(letters.get(0).headers().lastHeader("sealift-reason").value())
         .asString(UTF_8)
         .isEqualTo(reason);
@@ -142,7 +144,7 @@ final class BadRequestRecordTest {
 
   @Test
   void aGoodSignatureLeadsToADecisionAndToNoDeadLetter() {
-    Changes changes = decided(good());
+    BatchChanges changes = decided(good());
 
     assertThat(changes.events().get(0).toString()).contains("imageId: there is no image");
     assertThat(inputs.deadLetters()).isEmpty();
@@ -174,7 +176,11 @@ final class BadRequestRecordTest {
   }
 
   @ParameterizedTest
-  @CsvSource({RecordSignature.ACCESS_KEY_ID, RecordSignature.DATE, RecordSignature.SIGNATURE})
+  @CsvSource({
+    KafkaRecordSignature.ACCESS_KEY_ID,
+    KafkaRecordSignature.DATE,
+    KafkaRecordSignature.SIGNATURE
+  })
   void aHeaderThatIsMissingEmptyOrThereTwiceIsNamed(String name) {
     String reason = name + ": the record header is missing";
     ConsumerRecord<String, byte[]> without = good();
@@ -295,7 +301,7 @@ final class BadRequestRecordTest {
             .finishedAt(Optional.of(NOW))
             .build();
     state.apply(job.key(), job);
-    Changes changes = new Changes(state, NOW);
+    BatchChanges changes = new BatchChanges(state, NOW);
     inputs
         .decision(signed(keyId, "{\"version\":1,\"cancel\":\"j-1\"}".getBytes(UTF_8)), changes, NOW)
         .work()

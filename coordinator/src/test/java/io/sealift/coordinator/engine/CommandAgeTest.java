@@ -8,7 +8,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -71,7 +71,7 @@ class CommandAgeTest {
             JsonMessageCodec.of(CommandMessage.class).encode(message),
             headers,
             Optional.empty());
-    Changes changes = new Changes(new ClusterState(), NOW);
+    BatchChanges changes = new BatchChanges(new ClusterState(), NOW);
     inputs.decision(record, changes, NOW).work().run();
     assertThat(inputs.deadLetters()).isEmpty();
     return !changes.isEmpty();

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -29,7 +29,7 @@ class EngineMetricsTest {
   @Test
   void howLongATargetWaitedAndTookIsTimedWhenItsStateChanges() {
     EngineMetrics metrics = new EngineMetrics(registry);
-    Changes changes = new Changes(new ClusterState(), Instant.EPOCH);
+    BatchChanges changes = new BatchChanges(new ClusterState(), Instant.EPOCH);
     TargetCopy target = waiting();
     changes.putIfChanged(target);
     changes.putIfChanged(target.withState(new TargetState.Preflight(ASKED.plusSeconds(7))));

@@ -10,7 +10,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.engine.JobJournal.ClaimResult;
+import io.sealift.coordinator.engine.Journal.ClaimResult;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -22,7 +22,7 @@ import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
@@ -74,7 +74,7 @@ class EngineOwnerSessionTest {
   private final Map<TopicPartition, List<ConsumerRecord<String, byte[]>>> coming = new HashMap<>();
 
   /** Takes no batch in which the poison is. */
-  private static final class PickyJournal implements JobJournal {
+  private static final class PickyJournal implements Journal {
     final ClusterState state = new ClusterState();
     final List<ProducerRecord<String, byte[]>> messages = new ArrayList<>();
     final Map<TopicPartition, Long> offsets = new HashMap<>();
@@ -83,7 +83,7 @@ class EngineOwnerSessionTest {
     @Override
     public ClaimResult claim(String coordinatorId) {
       return new ClaimResult(
-          Generation.NONE.next(), state, new ReentrantLock(), JournalPosition.START);
+          EngineGeneration.NONE.next(), state, new ReentrantLock(), JournalPosition.START);
     }
 
     @Override
@@ -111,7 +111,7 @@ class EngineOwnerSessionTest {
             new RandomIdSource(),
             TestSigner.SIGNER.verifier());
     EngineMetrics metrics = new EngineMetrics(meters);
-    RequestAuthenticator defective =
+    CopyRequestAuthenticator defective =
         (known, headers, value, now) -> {
           throw new IllegalStateException("nobody has thought of this");
         };

@@ -11,7 +11,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
@@ -110,21 +110,21 @@ class EngineTracesTest {
     return record;
   }
 
-  private Changes decided(ConsumerRecord<String, byte[]> record) {
-    Changes changes = new Changes(state, NOW);
+  private BatchChanges decided(ConsumerRecord<String, byte[]> record) {
+    BatchChanges changes = new BatchChanges(state, NOW);
     inputs.decision(record, changes, NOW).work().run();
     return changes;
   }
 
   /** The trace of the one task that is published. */
-  private Optional<TraceParent> published(Changes changes) {
+  private Optional<TraceParent> published(BatchChanges changes) {
     List<ProducerRecord<String, byte[]>> tasks = effects.tasks(changes);
     assertThat(tasks).hasSize(1);
     return TraceParent.parse(TraceHeader.text(tasks.get(0).headers()));
   }
 
   /** The state that another coordinator makes of the journal. */
-  private static ClusterState replayed(Changes changes, UnaryOperator<ObjectNode> as)
+  private static ClusterState replayed(BatchChanges changes, UnaryOperator<ObjectNode> as)
       throws Exception {
     ClusterState other = TestRegions.state(new RegionId("south"));
     for (Map.Entry<String, Optional<Entity>> record : changes.records().entrySet()) {
@@ -142,11 +142,11 @@ class EngineTracesTest {
 
   private Optional<TraceParent> publishedAgain(ClusterState other) {
     EngineDecider successor = decider();
-    Changes changes = new Changes(other, NOW);
+    BatchChanges changes = new BatchChanges(other, NOW);
     // Long enough for a task that nobody has started.
     for (int second = 1; changes.tasks().isEmpty() && second <= 60; second++) {
       Instant later = NOW.plusSeconds(second);
-      changes = new Changes(other, later);
+      changes = new BatchChanges(other, later);
       successor.agentRegistered(agent(later), later);
       successor.advance(changes, later);
     }
@@ -155,7 +155,7 @@ class EngineTracesTest {
 
   @Test
   void aTaskBearsTheTraceOfTheCommandThatBeganIt() {
-    Changes changes = decided(with(command(), GIVEN.header()));
+    BatchChanges changes = decided(with(command(), GIVEN.header()));
 
     assertThat(published(changes)).contains(GIVEN);
     assertThat(changes.cause()).isEmpty();
@@ -163,7 +163,7 @@ class EngineTracesTest {
 
   @Test
   void aTaskThatAnotherCoordinatorPublishesAgainBearsTheSameTrace() throws Exception {
-    Changes changes = decided(with(command(), GIVEN.header()));
+    BatchChanges changes = decided(with(command(), GIVEN.header()));
 
     ClusterState other = replayed(changes, UnaryOperator.identity());
 
@@ -172,7 +172,7 @@ class EngineTracesTest {
 
   @Test
   void whatAnOlderCoordinatorBeganHasNoTraceAndGoesOn() throws Exception {
-    Changes changes = decided(with(command(), GIVEN.header()));
+    BatchChanges changes = decided(with(command(), GIVEN.header()));
 
     ClusterState other = replayed(changes, entity -> entity.without(List.of("trace")));
 
@@ -195,7 +195,7 @@ class EngineTracesTest {
 
   @Test
   void aRequestGoesOnWithTheTraceOfItsRecordInASpanOfItsOwn() {
-    Changes changes = decided(with(request(), GIVEN.header()));
+    BatchChanges changes = decided(with(request(), GIVEN.header()));
 
     JobEventMessage refused = changes.events().get(0);
     assertThat(changes.causeOf(refused))
@@ -212,7 +212,7 @@ class EngineTracesTest {
   @ValueSource(
       strings = {"", "malformed", "00-00000000000000000000000000000000-00f067aa0ba902b7-01"})
   void aRequestWhoseHeaderIsNoGoodBeginsATrace(String header) {
-    Changes changes = decided(with(request(), header));
+    BatchChanges changes = decided(with(request(), header));
 
     assertThat(changes.causeOf(changes.events().get(0)))
         .hasValueSatisfying(trace -> assertThat(trace.traceId()).isNotEqualTo(GIVEN.traceId()));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetState;
@@ -57,7 +57,7 @@ class GoldenJournalTest {
     for (String type : subtypes(Entity.class)) {
       switch (type) {
         case "target" -> subtypes(TargetState.class).forEach(n -> wanted.add("target-" + n));
-        case "task" -> subtypes(CopyTask.Work.class).forEach(n -> wanted.add("task-" + n));
+        case "task" -> subtypes(AgentTask.Work.class).forEach(n -> wanted.add("task-" + n));
         case "operation" ->
             subtypes(Operation.Kind.class).forEach(n -> wanted.add("operation-" + n));
         default -> wanted.add(type);

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -50,8 +50,8 @@ class HostileRecordsTest {
           () -> NOW,
           new EngineMetrics(new SimpleMeterRegistry()));
 
-  private Changes decide(String topic, byte[] value, Instant at) {
-    Changes changes = new Changes(state, at);
+  private BatchChanges decide(String topic, byte[] value, Instant at) {
+    BatchChanges changes = new BatchChanges(state, at);
     inputs.decision(new ConsumerRecord<>(topic, 0, 7, "a key", value), changes, at).work().run();
     return changes;
   }

@@ -22,7 +22,7 @@ public abstract class JobJournalContract {
       new PendingSnapshotDeletion(new RegionId("west"), new SnapshotId("s-second"), false);
 
   /** A new owner's access to the one journal of this test. */
-  protected abstract JobJournal open();
+  protected abstract Journal open();
 
   private static Map<String, Optional<Entity>> put(Entity entity) {
     return Map.of(entity.key(), Optional.of(entity));
@@ -30,8 +30,8 @@ public abstract class JobJournalContract {
 
   @Test
   void anEmptyJournalGivesTheFirstGenerationAndItsOwnClaim() throws Exception {
-    try (JobJournal journal = open()) {
-      JobJournal.ClaimResult claimed = journal.claim("coordinator-1");
+    try (Journal journal = open()) {
+      Journal.ClaimResult claimed = journal.claim("coordinator-1");
 
       assertThat(claimed.generation().number()).isEqualTo(1);
       assertThat(claimed.state().entities()).containsOnlyKeys(EngineClaim.KEY);
@@ -40,14 +40,14 @@ public abstract class JobJournalContract {
 
   @Test
   void theNextOwnerFindsWhatWasAppended() throws Exception {
-    try (JobJournal first = open()) {
+    try (Journal first = open()) {
       first.claim("coordinator-1");
       first.append(put(FIRST), Outbox.EMPTY);
       first.append(put(SECOND), Outbox.EMPTY);
     }
 
-    try (JobJournal next = open()) {
-      JobJournal.ClaimResult claimed = next.claim("coordinator-2");
+    try (Journal next = open()) {
+      Journal.ClaimResult claimed = next.claim("coordinator-2");
 
       assertThat(claimed.generation().number()).isEqualTo(2);
       assertThat(claimed.state().find(FIRST.key())).contains(FIRST);
@@ -57,21 +57,21 @@ public abstract class JobJournalContract {
 
   @Test
   void aTombstoneRemovesForTheNextOwnerToo() throws Exception {
-    try (JobJournal first = open()) {
+    try (Journal first = open()) {
       first.claim("coordinator-1");
       first.append(put(FIRST), Outbox.EMPTY);
       first.append(Map.of(FIRST.key(), Optional.empty()), Outbox.EMPTY);
     }
 
-    try (JobJournal next = open()) {
+    try (Journal next = open()) {
       assertThat(next.claim("coordinator-2").state().find(FIRST.key())).isEmpty();
     }
   }
 
   @Test
   void aDeposedOwnerAppendsNothing() throws Exception {
-    try (JobJournal deposed = open();
-        JobJournal owner = open()) {
+    try (Journal deposed = open();
+        Journal owner = open()) {
       deposed.claim("coordinator-1");
       owner.claim("coordinator-2");
 
@@ -80,8 +80,8 @@ public abstract class JobJournalContract {
       owner.append(put(SECOND), Outbox.EMPTY);
     }
 
-    try (JobJournal next = open()) {
-      JobJournal.ClaimResult claimed = next.claim("coordinator-3");
+    try (Journal next = open()) {
+      Journal.ClaimResult claimed = next.claim("coordinator-3");
       assertThat(claimed.generation().number()).isEqualTo(3);
       assertThat(claimed.state().find(FIRST.key())).isEmpty();
       assertThat(claimed.state().find(SECOND.key())).contains(SECOND);
@@ -91,7 +91,7 @@ public abstract class JobJournalContract {
   @Test
   void oneOwnerMayClaimAgainAndAgain() throws Exception {
     for (int generation = 1; generation <= 3; generation++) {
-      try (JobJournal journal = open()) {
+      try (Journal journal = open()) {
         assertThat(journal.claim("coordinator-1").generation().number()).isEqualTo(generation);
       }
     }

@@ -9,7 +9,7 @@ import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.net.kafka.Topics;
@@ -53,7 +53,7 @@ class JournalFollowerTest {
         new ConsumerRecord<>(Topics.JOURNAL, 0, offset++, key, value);
     record
         .headers()
-        .add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(new Generation(generation)));
+        .add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(new EngineGeneration(generation)));
     return record;
   }
 
@@ -86,7 +86,7 @@ class JournalFollowerTest {
 
   @Test
   void recordsOfAnOlderGenerationAreIgnored() throws Exception {
-    read(2, new EngineClaim(new Generation(2), "coordinator-2", Instant.EPOCH));
+    read(2, new EngineClaim(new EngineGeneration(2), "coordinator-2", Instant.EPOCH));
     read(1, GARBAGE);
 
     assertThat(shown()).isEmpty();

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import java.io.IOException;
@@ -25,21 +25,21 @@ class JournalHighWaterMarkTest {
 
   @Test
   void withoutAMarkAnyJournalIsGoneOnWith() throws Exception {
-    assertThat(JournalHighWaterMark.open(file).problem(Generation.NONE)).isEmpty();
+    assertThat(JournalHighWaterMark.open(file).problem(EngineGeneration.NONE)).isEmpty();
   }
 
   @Test
   void theNewestGenerationThatWasSeenIsRememberedAcrossStarts() throws Exception {
     JournalHighWaterMark mark = JournalHighWaterMark.open(file);
-    mark.recordGeneration(new Generation(6));
-    mark.recordGeneration(new Generation(7));
-    mark.recordGeneration(new Generation(5));
+    mark.recordGeneration(new EngineGeneration(6));
+    mark.recordGeneration(new EngineGeneration(7));
+    mark.recordGeneration(new EngineGeneration(5));
 
     JournalHighWaterMark again = JournalHighWaterMark.open(file);
 
-    assertThat(again.problem(new Generation(7))).isEmpty();
-    assertThat(again.problem(new Generation(8))).isEmpty();
-    assertThat(again.problem(new Generation(6)))
+    assertThat(again.problem(new EngineGeneration(7))).isEmpty();
+    assertThat(again.problem(new EngineGeneration(8))).isEmpty();
+    assertThat(again.problem(new EngineGeneration(6)))
         .hasValueSatisfying(
             said ->
                 assertThat(said)

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * nothing. Confined to one thread.
  */
 public final class MemoryJournal {
-  private record Entry(String key, Optional<Entity> entity, Generation writer) {}
+  private record Entry(String key, Optional<Entity> entity, EngineGeneration writer) {}
 
   private final List<Entry> log = new ArrayList<>();
   private final GenerationFence reader = new GenerationFence();
@@ -74,11 +74,11 @@ public final class MemoryJournal {
   }
 
   /** Takes ownership, after reading what the coordinator has not read yet. */
-  public JobJournal.ClaimResult claim(String coordinatorId, Instant now, Follower follower) {
+  public Journal.ClaimResult claim(String coordinatorId, Instant now, Follower follower) {
     log.subList(follower.position, log.size())
         .forEach(entry -> follower.read(entry, entry.entity()));
     ClusterState state = follower.state;
-    Generation generation = follower.gate.current().next();
+    EngineGeneration generation = follower.gate.current().next();
     EngineClaim claim = new EngineClaim(generation, coordinatorId, now);
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     records.put(claim.key(), Optional.of(claim));
@@ -87,8 +87,7 @@ public final class MemoryJournal {
     follower.position = log.size();
     land(generation, records);
     state.apply(claim.key(), claim);
-    return new JobJournal.ClaimResult(
-        generation, state, new ReentrantLock(), JournalPosition.START);
+    return new Journal.ClaimResult(generation, state, new ReentrantLock(), JournalPosition.START);
   }
 
   /** In which order the last records of all keys are read again. */
@@ -149,12 +148,12 @@ public final class MemoryJournal {
   }
 
   /** Returns the generation of the newest owner. */
-  public Generation generation() {
+  public EngineGeneration generation() {
     return reader.current();
   }
 
   /** Whether a newer owner has claimed, so that this one's appends are refused. */
-  public boolean isFenced(Generation writer) {
+  public boolean isFenced(EngineGeneration writer) {
     return writer.compareTo(reader.current()) < 0;
   }
 
@@ -162,7 +161,7 @@ public final class MemoryJournal {
    * Appends a batch of any writer. The records of a former owner are stored, too. Readers must
    * ignore them.
    */
-  public void land(Generation writer, Map<String, Optional<Entity>> records) {
+  public void land(EngineGeneration writer, Map<String, Optional<Entity>> records) {
     Map<String, Optional<Entity>> counting = new LinkedHashMap<>();
     records.forEach(
         (key, entity) -> {

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.engine.JobJournal.ClaimResult;
+import io.sealift.coordinator.engine.Journal.ClaimResult;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
@@ -13,12 +13,12 @@ class MemoryJournalTest extends JobJournalContract {
   private final MemoryJournal journal = new MemoryJournal(batch -> {});
 
   @Override
-  protected JobJournal open() {
+  protected Journal open() {
     return new Owner();
   }
 
-  private final class Owner implements JobJournal {
-    private Generation generation = Generation.NONE;
+  private final class Owner implements Journal {
+    private EngineGeneration generation = EngineGeneration.NONE;
 
     @Override
     public ClaimResult claim(String coordinatorId) {

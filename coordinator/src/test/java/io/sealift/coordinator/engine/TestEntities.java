@@ -7,10 +7,10 @@ import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionKey;
@@ -19,7 +19,7 @@ import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetState;
@@ -29,8 +29,8 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.DataKeyId;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.FailureCode;
-import io.sealift.model.Generation;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -82,7 +82,7 @@ final class TestEntities {
     Map<String, Entity> all = new LinkedHashMap<>();
     all.put("region-traffic", new RegionTraffic(SOUTH, Map.of("2027-01", 4096L)));
     all.put("clock-reading", new ClockReading(AT, AT.plusSeconds(600), AT.plusSeconds(60), 300));
-    all.put("engine-claim", new EngineClaim(new Generation(7), "coordinator-1", AT));
+    all.put("engine-claim", new EngineClaim(new EngineGeneration(7), "coordinator-1", AT));
     all.put(
         "account",
         new Account(
@@ -143,10 +143,10 @@ final class TestEntities {
   private static void profiles(Map<String, Entity> all) {
     all.put(
         "image-profile",
-        new ImageProfile(
+        new ExtendedImageAttributes(
             IMAGE,
-            ImageProfile.Status.DEPRECATED,
-            new ImageProfile.Traits(
+            ExtendedImageAttributes.Status.DEPRECATED,
+            new ExtendedImageAttributes.Traits(
                 Optional.of("family"),
                 Optional.of("Ubuntu"),
                 Optional.of("linux"),
@@ -157,10 +157,10 @@ final class TestEntities {
                 Optional.of("v2"),
                 Optional.of("7"),
                 Optional.of("supported"))));
-    all.put("image-profile-empty", ImageProfile.of(IMAGE));
+    all.put("image-profile-empty", ExtendedImageAttributes.of(IMAGE));
     all.put(
         "snapshot-profile",
-        new SnapshotProfile(
+        new SnapshotAttributes(
             TARGET,
             Optional.of("a disk"),
             Optional.of("rg-1"),
@@ -169,7 +169,7 @@ final class TestEntities {
     all.put("key-alias", new KeyAlias(SOUTH, ACCOUNT, "alias/backups", KEY));
     all.put(
         "key-profile",
-        new KeyProfile(KEY, Map.of("team", "web"), true, Optional.empty(), Optional.empty()));
+        new KeyAttributes(KEY, Map.of("team", "web"), true, Optional.empty(), Optional.empty()));
 
     all.put("resource-group", new ResourceGroup(ACCOUNT, "rg-1", "web servers", AT));
     stacks(all);

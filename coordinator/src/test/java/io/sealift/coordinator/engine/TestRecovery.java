@@ -17,7 +17,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PastEngineTerms;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.Quota;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.RegionSettings;
@@ -64,12 +64,12 @@ final class TestRecovery {
   static final Operation.Rebuild REBUILD =
       new Operation.Rebuild(
           Operation.Effect.ADD,
-          new RebuildTally(
+          new RebuildProgress(
               Optional.of(TestEntities.TARGET),
               1,
               2,
               3,
-              new RebuildTally.LostSnapshots(5, SOME),
+              new RebuildProgress.LostSnapshots(5, SOME),
               1,
               List.of("what is left alone"),
               4),

@@ -5,7 +5,7 @@ import static io.sealift.coordinator.engine.TestEntities.JOB;
 import static io.sealift.coordinator.engine.TestEntities.SOUTH;
 import static io.sealift.coordinator.engine.TestEntities.TARGET;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.model.FailureCode;
@@ -20,17 +20,17 @@ import java.util.Optional;
 final class TestTasks {
   private TestTasks() {}
 
-  static Map<String, CopyTask> all() {
-    Map<String, CopyTask> all = new LinkedHashMap<>();
-    all.put("task-prepare", task(new CopyTask.Prepare()));
-    all.put("task-segment", task(new CopyTask.Segment(TARGET, 3)));
-    all.put("task-commit", task(new CopyTask.Commit()));
-    all.put("task-delete", task(new CopyTask.Delete(List.of(TARGET))));
-    all.put("task-operate", task(new CopyTask.Operate()));
+  static Map<String, AgentTask> all() {
+    Map<String, AgentTask> all = new LinkedHashMap<>();
+    all.put("task-prepare", task(new AgentTask.Prepare()));
+    all.put("task-segment", task(new AgentTask.Segment(TARGET, 3)));
+    all.put("task-commit", task(new AgentTask.Commit()));
+    all.put("task-delete", task(new AgentTask.Delete(List.of(TARGET))));
+    all.put("task-operate", task(new AgentTask.Operate()));
     all.put(
         "task-check",
         task(
-            new CopyTask.Check(
+            new AgentTask.Check(
                 List.of(
                     new SnapshotVerificationRange(
                         TARGET, "ab".repeat(32), TestDigests.of(TARGET), 0, 8)),
@@ -38,15 +38,16 @@ final class TestTasks {
                 Optional.of(new Scrub.Pass(AT, new Scrub.Position(AT, TARGET, 8), 0)))));
     all.put(
         "task-held-up",
-        task(new CopyTask.Segment(TARGET, 3))
+        task(new AgentTask.Segment(TARGET, 3))
             .blockedBy(
-                new CopyTask.Outage(FailureCode.SOURCE_UNREACHABLE, "it does not answer", AT), AT));
-    all.put("task-failed-late", task(new CopyTask.Operate()).afterFailure(4096));
+                new AgentTask.Outage(FailureCode.SOURCE_UNREACHABLE, "it does not answer", AT),
+                AT));
+    all.put("task-failed-late", task(new AgentTask.Operate()).afterFailure(4096));
     return all;
   }
 
-  private static CopyTask task(CopyTask.Work work) {
-    return new CopyTask(
+  private static AgentTask task(AgentTask.Work work) {
+    return new AgentTask(
         new TaskId("t-1"),
         JOB,
         SOUTH,
@@ -54,7 +55,7 @@ final class TestTasks {
         2,
         1,
         Optional.empty(),
-        CopyTask.Phase.PARKED,
+        AgentTask.Phase.PARKED,
         AT,
         Optional.empty());
   }

@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
-import io.sealift.model.Generation;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.api.OpenEnum;
@@ -325,7 +325,7 @@ final class WebhookNotifierTest {
   void onlyTheLastOwnerSendsAndNotBeforeARestoreIsConfirmed() {
     ClusterState state = new ClusterState();
     state.apply(stored.key(), stored);
-    state.apply(EngineClaim.KEY, new EngineClaim(Generation.NONE, "one", now));
+    state.apply(EngineClaim.KEY, new EngineClaim(EngineGeneration.NONE, "one", now));
     assertThat(Webhook.servedBy(state, "one")).containsExactly(stored);
     assertThat(Webhook.servedBy(state, "two")).isEmpty();
     state.apply(Restore.KEY, new Restore(now, List.of(), false, 0, Optional.empty()));

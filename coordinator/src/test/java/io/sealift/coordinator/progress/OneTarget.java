@@ -1,6 +1,6 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
@@ -130,22 +130,22 @@ abstract class OneTarget {
 
   void dispatch(int segment) {
     put(
-        new CopyTask(
+        new AgentTask(
             head(segment).taskId(),
             JOB,
             EAST,
-            new CopyTask.Segment(TARGET, segment),
+            new AgentTask.Segment(TARGET, segment),
             1,
             0,
             Optional.empty(),
-            CopyTask.Phase.DISPATCHED,
+            AgentTask.Phase.DISPATCHED,
             NOW,
             Optional.empty()));
   }
 
   void seal(int segment, String attempt) {
     put(new SealedSegment(TARGET, receipt(segment, attempt), 0));
-    state.apply(CopyTask.KIND + head(segment).taskId(), null);
+    state.apply(AgentTask.KIND + head(segment).taskId(), null);
   }
 
   void say(Said said) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.sealift.coordinator.progress.OneTarget.Said;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -73,7 +73,7 @@ final class ProgressAggregatorTest extends OneTarget {
     dispatch(0);
     say(running(0, "a-1", 1000, NOW));
     assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
-    state.apply(CopyTask.KIND + "t-0", null);
+    state.apply(AgentTask.KIND + "t-0", null);
     assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
   }
 
@@ -84,7 +84,7 @@ final class ProgressAggregatorTest extends OneTarget {
     assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
     TargetCopy target = target(new TargetState.Creating(NOW), false);
     put(target.nextRound(List.of(new SnapshotId("s-other")), new TargetState.Waiting(NOW)));
-    state.apply(CopyTask.KIND + "t-0", null);
+    state.apply(AgentTask.KIND + "t-0", null);
     assertThat(progress(NOW).bytesDone()).isZero();
   }
 
@@ -113,7 +113,7 @@ final class ProgressAggregatorTest extends OneTarget {
     say(running(0, "a-1", 1000, NOW));
     assertThat(aggregator.diskBytes(state, target)).containsEntry(TARGET, 1000L);
 
-    state.apply(CopyTask.KIND + "t-0", null);
+    state.apply(AgentTask.KIND + "t-0", null);
 
     assertThat(aggregator.diskBytes(state, target)).containsEntry(TARGET, 1000L);
   }
@@ -248,7 +248,7 @@ final class ProgressAggregatorTest extends OneTarget {
             dispatch(segment);
           }
         }
-        case 1 -> state.apply(CopyTask.KIND + "t-" + segment, null);
+        case 1 -> state.apply(AgentTask.KIND + "t-" + segment, null);
         case 2 -> {
           if (!isSealed && random.nextInt(4) == 0) {
             seal(segment, "a-" + segment);

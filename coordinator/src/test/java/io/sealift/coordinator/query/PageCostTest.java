@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class PageCostTest {
   private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
   private static final AccountId ALICE = new AccountId("alice");
-  private static final ListPage PAGE = new ListPage(Optional.of(2), Optional.of(3));
+  private static final PageRequest PAGE = new PageRequest(Optional.of(2), Optional.of(3));
   private static final int MANY = 20_000;
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -126,7 +126,7 @@ class PageCostTest {
     return threads.getCurrentThreadAllocatedBytes() - before;
   }
 
-  private <T> List<T> cheap(Supplier<ListPage.Slice<T>> page, int total) {
+  private <T> List<T> cheap(Supplier<PageRequest.Slice<T>> page, int total) {
     IntStream.range(0, 50).forEach(this::add);
     long amongFew = bytesOf(page);
     IntStream.range(50, MANY).forEach(this::add);

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.simulation;
 
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationProblem;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** What an attempt at a check of snapshots does, cut where an agent may die. */
 record CheckSteps(Cluster cluster, SimulatedAgent agent) {
   List<SimulatedAgent.Step> of(TaskMessage.VerifySnapshots task) {
-    List<SnapshotProblem> problems = new ArrayList<>();
+    List<SnapshotVerificationProblem> problems = new ArrayList<>();
     List<SimulatedAgent.Step> steps = new ArrayList<>();
     for (SnapshotVerificationRange check : task.snapshots()) {
       steps.add(
           attempt -> {
             if (!isIntact(check)) {
               problems.add(
-                  new SnapshotProblem(
+                  new SnapshotVerificationProblem(
                       check.snapshotId(), true, new UntrustedText("it was altered")));
             }
           });

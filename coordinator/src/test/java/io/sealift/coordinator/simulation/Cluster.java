@@ -3,7 +3,7 @@ package io.sealift.coordinator.simulation;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.engine.MemoryJournal;
 import io.sealift.coordinator.state.Entity;
@@ -137,7 +137,7 @@ final class Cluster {
      *
      * @param command empty for all other inputs, and for the engine's own decisions
      */
-    void around(Changes changes, Optional<Command> command, Instant now, Runnable decision);
+    void around(BatchChanges changes, Optional<Command> command, Instant now, Runnable decision);
   }
 
   /** What a user asks for, by either door. */

@@ -9,12 +9,12 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.region.PostRestoreRecords;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
@@ -148,7 +148,7 @@ final class Disaster {
 
   private static Set<AccessRight> accessRights(Collection<Entity> entities) {
     return entities.stream()
-        .filter(entity -> entity instanceof Account || entity instanceof ImageProfile)
+        .filter(entity -> entity instanceof Account || entity instanceof ExtendedImageAttributes)
         .flatMap(entity -> entity.rights().stream())
         .collect(Collectors.toCollection(HashSet::new));
   }
@@ -249,7 +249,7 @@ final class Disaster {
             Restore.of(view).stream(),
             view.byPrefix(UnconfirmedImageName.KIND).values().stream(),
             view.work().openTargets().stream(),
-            view.byPrefix(CopyTask.KIND).values().stream(),
+            view.byPrefix(AgentTask.KIND).values().stream(),
             view.byPrefix(PendingSnapshotDeletion.KIND).values().stream(),
             view.byPrefix(UnreadableSnapshotsMarker.KIND).values().stream(),
             disabledKeys())

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.simulation;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -315,7 +315,7 @@ final class ReferenceModel {
   List<String> unfinished() {
     List<String> problems = new ArrayList<>();
     view.work().openTargets().forEach(target -> problems.add("R2: " + target));
-    view.all(CopyTask.class, CopyTask.KIND).forEach(task -> problems.add(task.toString()));
+    view.all(AgentTask.class, AgentTask.KIND).forEach(task -> problems.add(task.toString()));
     view.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND)
         .forEach(garbage -> problems.add(garbage.toString()));
     all(Operation.class, Operation.KIND)

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.engine.MemoryJournal;
-import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.CopyTask.Segment;
+import io.sealift.coordinator.state.AgentTask;
+import io.sealift.coordinator.state.AgentTask.Segment;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Snapshot;
@@ -66,10 +66,10 @@ class ReplayTest {
       if (live.isPresent()) {
         EngineDecider decider = decider(cluster);
         Instant now = cluster.scheduler.now();
-        Changes changes = new Changes(live.get(), now);
+        BatchChanges changes = new BatchChanges(live.get(), now);
         cluster.reports.forEach(report -> decider.report(changes, report, now));
         undo(changes, cluster);
-        Changes later = new Changes(live.get(), now.plus(Duration.ofDays(8)));
+        BatchChanges later = new BatchChanges(live.get(), now.plus(Duration.ofDays(8)));
         askForEverythingAgain(cluster, decider, later);
         decider.advance(later, now);
         assertThat(later.isEmpty()).isFalse();
@@ -78,8 +78,8 @@ class ReplayTest {
     }
   }
 
-  private static void undo(Changes changes, Cluster cluster) {
-    changes.undo(Changes.Savepoint.START);
+  private static void undo(BatchChanges changes, Cluster cluster) {
+    changes.undo(BatchChanges.Savepoint.START);
 
     assertThat(changes.isEmpty()).isTrue();
     assertSame(changes.state(), cluster.journal.replayed(MemoryJournal.Order.ALL), "undone");
@@ -96,7 +96,7 @@ class ReplayTest {
   }
 
   private static void askForEverythingAgain(
-      Cluster cluster, EngineDecider decider, Changes changes) {
+      Cluster cluster, EngineDecider decider, BatchChanges changes) {
     Instant now = cluster.scheduler.now();
     for (Cluster.Input input : cluster.commands) {
       if (input instanceof Cluster.FromApi api) {
@@ -125,11 +125,11 @@ class ReplayTest {
           .as(where)
           .isEqualTo(live.work().pending(target.id()));
     }
-    for (CopyTask task : live.all(CopyTask.class, CopyTask.KIND)) {
+    for (AgentTask task : live.all(AgentTask.class, AgentTask.KIND)) {
       assertThat(replayed.work().tasksOf(task.targetId()))
           .as(where)
           .containsExactlyElementsOf(live.work().tasksOf(task.targetId()));
-      if (task.work() instanceof CopyTask.Segment work) {
+      if (task.work() instanceof AgentTask.Segment work) {
         Segment ref = new Segment(work.snapshotId(), work.segment());
         assertThat(replayed.work().taskFor(ref)).as(where).isEqualTo(live.work().taskFor(ref));
       }

@@ -3,17 +3,17 @@ package io.sealift.coordinator.simulation;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
+import io.sealift.coordinator.decision.batch.EngineClock;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.decision.batch.EngineTime;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTicketIssuer;
-import io.sealift.coordinator.engine.JobJournal;
+import io.sealift.coordinator.engine.Journal;
 import io.sealift.coordinator.engine.MemoryJournal;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
@@ -54,13 +54,13 @@ final class SimulatedCoordinator {
 
   /** The result of a claim, and the coordinator's memory until it loses the engine. */
   private static final class Ownership {
-    final JobJournal.ClaimResult claimed;
+    final Journal.ClaimResult claimed;
     final EngineDecider decider;
-    final EngineTime time;
+    final EngineClock time;
     Offsets offsets;
 
     Ownership(
-        JobJournal.ClaimResult claimed, EngineDecider decider, EngineTime time, Offsets offsets) {
+        Journal.ClaimResult claimed, EngineDecider decider, EngineClock time, Offsets offsets) {
       this.claimed = claimed;
       this.decider = decider;
       this.time = time;
@@ -130,14 +130,14 @@ final class SimulatedCoordinator {
   void claim() {
     MemoryJournal.Follower followed = follower == null ? start() : follower;
     follower = followed;
-    JobJournal.ClaimResult claimed = cluster.journal.claim(name, wallClock(), followed);
+    Journal.ClaimResult claimed = cluster.journal.claim(name, wallClock(), followed);
     scheduler.note(name + " claims " + claimed.generation().number());
     cluster.model.audit.requireSame(claimed.state());
     ownership =
         new Ownership(
             claimed,
             new EngineDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier()),
-            EngineTime.after(claimed.state(), wallClock(), nanos()),
+            EngineClock.after(claimed.state(), wallClock(), nanos()),
             cluster.committed);
     List<CopyJobId> running =
         claimed.state().all(CopyJob.class, CopyJob.KIND).stream()
@@ -145,7 +145,7 @@ final class SimulatedCoordinator {
             .map(CopyJob::jobId)
             .toList();
     cluster.controls.addAll(
-        directives(ownership, new Changes(claimed.state(), time(ownership)), running));
+        directives(ownership, new BatchChanges(claimed.state(), time(ownership)), running));
   }
 
   private MemoryJournal.Follower start() {
@@ -163,7 +163,7 @@ final class SimulatedCoordinator {
       return;
     }
     Instant now = wallClock();
-    Changes changes = new Changes(held.claimed.state(), time(held));
+    BatchChanges changes = new BatchChanges(held.claimed.state(), time(held));
     held.decider.ownershipClaimed(changes, now);
     held.offsets = decideInputs(held, changes, now);
     held.decider
@@ -177,7 +177,7 @@ final class SimulatedCoordinator {
     }
   }
 
-  private Offsets decideInputs(Ownership held, Changes changes, Instant now) {
+  private Offsets decideInputs(Ownership held, BatchChanges changes, Instant now) {
     int most = cluster.size.inputs();
     int limit = cluster.faulty() ? scheduler.between(0, most) : Math.max(most, 100);
     int commands = held.offsets.commands();
@@ -198,8 +198,8 @@ final class SimulatedCoordinator {
   }
 
   /** Some decisions are undone and made again, which must change nothing. */
-  private void decide(Changes changes, Optional<Command> command, Runnable decision) {
-    Changes.Savepoint before = changes.savepoint();
+  private void decide(BatchChanges changes, Optional<Command> command, Runnable decision) {
+    BatchChanges.Savepoint before = changes.savepoint();
     cluster.decisionCheck.around(changes, command, wallClock(), decision);
     if (++decisions % 3 == 0) {
       changes.undo(before);
@@ -207,7 +207,8 @@ final class SimulatedCoordinator {
     }
   }
 
-  private static void decide(Ownership held, Changes changes, Cluster.Input input, Instant now) {
+  private static void decide(
+      Ownership held, BatchChanges changes, Cluster.Input input, Instant now) {
     if (input instanceof Cluster.FromApi api) {
       CommandMessage message = api.message();
       held.decider.command(changes, message, now);
@@ -216,20 +217,20 @@ final class SimulatedCoordinator {
     }
   }
 
-  private List<TaskMessage> tasks(Ownership held, Changes changes, Instant now) {
+  private List<TaskMessage> tasks(Ownership held, BatchChanges changes, Instant now) {
     TaskTicketIssuer tickets =
         new TaskTicketIssuer(ticket -> "ticket", now, EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory writer =
         new TaskMessageFactory(held.claimed.state(), tickets, TestSigner.SIGNER);
     List<TaskMessage> messages = new ArrayList<>();
-    for (CopyTask task : changes.tasks()) {
+    for (AgentTask task : changes.tasks()) {
       writer.of(task).ifPresent(messages::add);
     }
     return messages;
   }
 
   private List<DirectiveMessage.JobDirectives> directives(
-      Ownership held, Changes changes, Iterable<CopyJobId> jobs) {
+      Ownership held, BatchChanges changes, Iterable<CopyJobId> jobs) {
     List<DirectiveMessage.JobDirectives> directives = new ArrayList<>();
     for (CopyJobId job : jobs) {
       Optional<DirectiveMessage.JobDirectives> directive =
@@ -245,7 +246,7 @@ final class SimulatedCoordinator {
    */
   private void append(
       Ownership held,
-      Changes changes,
+      BatchChanges changes,
       List<TaskMessage> tasks,
       List<DirectiveMessage.JobDirectives> directives) {
     if (cluster.isKafkaAway()) {
@@ -276,8 +277,8 @@ final class SimulatedCoordinator {
   }
 
   /** It goes on following the journal, which may or may not hold the changes. */
-  private void lose(Changes changes) {
-    changes.undo(Changes.Savepoint.START);
+  private void lose(BatchChanges changes) {
+    changes.undo(BatchChanges.Savepoint.START);
     ownership = null;
   }
 

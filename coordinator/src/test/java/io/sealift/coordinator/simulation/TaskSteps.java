@@ -12,8 +12,8 @@ import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SnapshotCommit;
 import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
@@ -180,7 +180,7 @@ final class TaskSteps {
   private List<SimulatedAgent.Step> commit(TaskMessage.CommitTarget task) {
     List<SimulatedAgent.Step> steps = new ArrayList<>();
     List<CommittedSnapshot> committed = new ArrayList<>();
-    for (SnapshotCommit snapshot : task.snapshots()) {
+    for (SnapshotToCommit snapshot : task.snapshots()) {
       steps.add(attempt -> requireFiles(snapshot));
       steps.add(attempt -> committed.add(manifest(snapshot)));
     }
@@ -191,7 +191,7 @@ final class TaskSteps {
     return steps;
   }
 
-  private void requireFiles(SnapshotCommit commit) throws SimulatedFailure {
+  private void requireFiles(SnapshotToCommit commit) throws SimulatedFailure {
     var files = agent.region.store.directory(commit.plan().snapshotId()).files;
     for (SegmentFileName name : commit.segments()) {
       if (!files.containsKey(name)
@@ -202,7 +202,7 @@ final class TaskSteps {
     }
   }
 
-  private CommittedSnapshot manifest(SnapshotCommit commit) throws SimulatedFailure {
+  private CommittedSnapshot manifest(SnapshotToCommit commit) throws SimulatedFailure {
     SnapshotId id = commit.plan().snapshotId();
     SimulatedStore.Manifest wanted =
         new SimulatedStore.Manifest(commit.prepared().sealId(), commit.segments());

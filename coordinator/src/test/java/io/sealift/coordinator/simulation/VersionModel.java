@@ -3,7 +3,7 @@ package io.sealift.coordinator.simulation;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
@@ -74,11 +74,11 @@ final class VersionModel {
   }
 
   private void around(
-      Changes changes, Optional<Command> command, Instant unused, Runnable decision) {
+      BatchChanges changes, Optional<Command> command, Instant unused, Runnable decision) {
     // Grace periods count in the engine's time.
     Instant now = changes.time();
     ClusterState state = changes.state();
-    Changes.Savepoint start = changes.savepoint();
+    BatchChanges.Savepoint start = changes.savepoint();
     decision.run();
     if (changes.savepoint().equals(start)) {
       return;

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class EntityTableTest {
-  private static final List<String> KINDS = List.of(Image.KIND, ImageProfile.KIND, TargetCopy.KIND);
+  private static final List<String> KINDS =
+      List.of(Image.KIND, ExtendedImageAttributes.KIND, TargetCopy.KIND);
 
   /** The last three have the same hash code. */
   private static final List<String> ENDS = List.of("north", "south", "AaAa", "AaBB", "BBBB");

@@ -200,7 +200,10 @@ public final class AttemptContext implements StopSignal {
     isUploading = isNow;
   }
 
-  /** Returns the failure code to report if this attempt hangs: {@code STORE_UNAVAILABLE} during an upload to the store, otherwise {@code STALLED}. After {@code STALLED}, the next attempt makes a full copy instead of reusing an older version.
+  /**
+   * Returns the failure code to report if this attempt hangs: {@code STORE_UNAVAILABLE} during an
+   * upload to the store, otherwise {@code STALLED}. After {@code STALLED}, the next attempt makes a
+   * full copy instead of reusing an older version.
    */
   FailureCode hangCode() {
     return isUploading ? FailureCode.STORE_UNAVAILABLE : FailureCode.STALLED;

@@ -1,6 +1,6 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,12 +15,12 @@ public final class BlockBufferPool {
   public final class Lease implements AutoCloseable {
     private final ByteBuffer direct;
     private final byte[] cipher;
-    private final CheckedBlock block;
+    private final VerifiedBlockBuffer block;
 
     private Lease(int blockBytes) {
       this.direct = ByteBuffer.allocateDirect(blockBytes);
       this.cipher = new byte[blockBytes];
-      this.block = new CheckedBlock(blockBytes);
+      this.block = new VerifiedBlockBuffer(blockBytes);
     }
 
     /** The off-heap buffer that receives ciphertext. */
@@ -33,7 +33,7 @@ public final class BlockBufferPool {
       return cipher;
     }
 
-    public CheckedBlock block() {
+    public VerifiedBlockBuffer block() {
       return block;
     }
 

@@ -79,7 +79,8 @@ public final class CopySlots {
   /**
    * Waits for a slot, which the caller must {@link #release}.
    *
-   * @throws FailureException if the attempt must stop before it gets a slot; nothing needs to be released in that case
+   * @throws FailureException if the attempt must stop before it gets a slot; nothing needs to be
+   *     released in that case
    */
   public synchronized void acquire(CopyJobId job, StopSignal stop) throws FailureException {
     Thread self = Thread.currentThread();

@@ -7,21 +7,30 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Scales the total number of connections that are used to download from one source region.
+/**
+ * Scales the total number of connections that are used to download from one source region.
  *
  * <p>A connection sends one window of bytes per round trip, and each lost packet makes its window
- * smaller. So a link with high latency needs several connections. The scaler allows one connection more than the measured rate needs, and keeps adding connections while the rate rises. Callers pass in the current time. Safe for use by many threads.
+ * smaller. So a link with high latency needs several connections. The scaler allows one connection
+ * more than the measured rate needs, and keeps adding connections while the rate rises. Callers
+ * pass in the current time. Safe for use by many threads.
  */
 public final class LinkConnectionScaler {
-  /** The maximum number of connections to one source region. An attempt may always open its first connection, even beyond this limit.
+  /**
+   * The maximum number of connections to one source region. An attempt may always open its first
+   * connection, even beyond this limit.
    */
   public static final int MAX = 32;
 
-  /** The minimum TCP window to aim for on each connection. It is slightly above TCP's initial window of 10 packets.
+  /**
+   * The minimum TCP window to aim for on each connection. It is slightly above TCP's initial window
+   * of 10 packets.
    */
   private static final int WINDOW_BYTES = 16 << 10;
 
-  /** The round-trip time above which a link needs several connections. On faster links, one connection delivers data as fast as an attempt can process it.
+  /**
+   * The round-trip time above which a link needs several connections. On faster links, one
+   * connection delivers data as fast as an attempt can process it.
    */
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks an agent's running attempts, and detects hung ones. An attempt is hung if it stops calling {@link AttemptContext#check}. Attempts that are merely slow, throttled or waiting for a slot keep calling that method.
+/**
+ * Tracks an agent's running attempts, and detects hung ones. An attempt is hung if it stops calling
+ * {@link AttemptContext#check}. Attempts that are merely slow, throttled or waiting for a slot keep
+ * calling that method.
  *
  * <p>Java cannot end a thread that waits for a dead disk. So such an attempt is only given up: the
  * engine publishes its task again, and its slots are free. Safe for use by many threads.
@@ -28,7 +31,9 @@ public final class RunningAttempts {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(RunningAttempts.class);
 
-  /** The maximum number of hung attempts per task. It allows one retry, because the first attempt may have hung while reading the delta base, which a retry does not use.
+  /**
+   * The maximum number of hung attempts per task. It allows one retry, because the first attempt
+   * may have hung while reading the delta base, which a retry does not use.
    */
   private static final int MOST_STUCK_AT_TASK = 2;
 
@@ -77,7 +82,10 @@ public final class RunningAttempts {
     attempts.remove(attempt);
   }
 
-  /** Returns a progress message for all running attempts, excluding hung ones. Empty if there is no attempt to report. */
+  /**
+   * Returns a progress message for all running attempts, excluding hung ones. Empty if there is no
+   * attempt to report.
+   */
   public Optional<AttemptsRunning> message(AgentId agentId, RegionId region) {
     AttemptsRunning message =
         new AttemptsRunning(
@@ -85,7 +93,9 @@ public final class RunningAttempts {
     return message.attempts().isEmpty() ? Optional.empty() : Optional.of(message);
   }
 
-  /** Abandons attempts that have been inactive for {@code limit}. Each call counts as one {@link #WATCH_INTERVAL}. No clock is used, so suspending the process does not make attempts look hung.
+  /**
+   * Abandons attempts that have been inactive for {@code limit}. Each call counts as one {@link
+   * #WATCH_INTERVAL}. No clock is used, so suspending the process does not make attempts look hung.
    */
   public void watch(Duration limit) {
     for (Attempt attempt : running().toList()) {

@@ -63,13 +63,18 @@ public final class TargetDirectives {
     }
   }
 
-  /** Blocks the copies that an unreadable directive applies to, because it may be a cancellation or a rate limit. Called when the directive with this Kafka record key needs a newer Sealift release.
+  /**
+   * Blocks the copies that an unreadable directive applies to, because it may be a cancellation or
+   * a rate limit. Called when the directive with this Kafka record key needs a newer Sealift
+   * release.
    */
   public void hold(String key, NewerReleaseException why) {
     unusable.put(key, String.valueOf(why.getMessage()));
   }
 
-  /** Unblocks the copies that were stopped by {@link #hold}. Called when the unreadable directive with this Kafka record key is removed.
+  /**
+   * Unblocks the copies that were stopped by {@link #hold}. Called when the unreadable directive
+   * with this Kafka record key is removed.
    */
   public void release(String key) {
     unusable.remove(key);
@@ -86,9 +91,11 @@ public final class TargetDirectives {
         : "for the directive about its store, region %s %s".formatted(region, needs);
   }
 
-  /** Checks that this agent can read the directives for the job and for its region.
+  /**
+   * Checks that this agent can read the directives for the job and for its region.
    *
-   * @throws FailureException with {@code NEEDS_UPGRADE} if one of them needs a newer Sealift release
+   * @throws FailureException with {@code NEEDS_UPGRADE} if one of them needs a newer Sealift
+   *     release
    */
   public void requireUnderstood(CopyJobId job) throws FailureException {
     @Nullable String needs = unusable.getOrDefault(job.value(), unusable.get(regionKey));
@@ -138,8 +145,7 @@ public final class TargetDirectives {
     return directives.getOrDefault(job, TargetDirective.RUN);
   }
 
-  /** Returns the rate limiter that this agent's transfers for the job share.
-   */
+  /** Returns the rate limiter that this agent's transfers for the job share. */
   public RateLimiter rateLimiter(CopyJobId job) {
     return rateLimiters.computeIfAbsent(job, id -> new RateLimiter(of(id).maxBytesPerSecond()));
   }

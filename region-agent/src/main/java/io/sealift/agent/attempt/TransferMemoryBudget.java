@@ -20,7 +20,9 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
    */
   static final int ATTEMPT_BYTES = 10 * BLOCK_BYTES;
 
-  /** The average heap, in bytes, that one connection needs to buffer a patch window. The peak is higher, but few connections reach it at the same time.
+  /**
+   * The average heap, in bytes, that one connection needs to buffer a patch window. The peak is
+   * higher, but few connections reach it at the same time.
    */
   static final int CONNECTION_BYTES = 4 * BLOCK_BYTES;
 
@@ -30,7 +32,9 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
    */
   static final int USER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
 
-  /** The number of attempts that may run without occupying a slot. It covers the rate-limited attempts, plus one for prefetching or for a high-latency link.
+  /**
+   * The number of attempts that may run without occupying a slot. It covers the rate-limited
+   * attempts, plus one for prefetching or for a high-latency link.
    */
   private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
 

@@ -28,12 +28,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the state of the site's backups, and answers the coordinator's messages about them. It
- * remembers nothing about earlier backups, so a restored head office simply asks again. Runs on its own thread; any thread may call {@link #onMessage}.
+ * remembers nothing about earlier backups, so a restored head office simply asks again. Runs on its
+ * own thread; any thread may call {@link #onMessage}.
  */
 public final class SiteBackupService implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  /** The number of periodic checks after which the backup status is reported again, even if unchanged. */
+  /**
+   * The number of periodic checks after which the backup status is reported again, even if
+   * unchanged.
+   */
   private static final int QUIET_CHECKS = 30;
 
   private final QualifiedAgentId agent;
@@ -55,7 +59,9 @@ public final class SiteBackupService implements AutoCloseable {
   private @Nullable BackupsChecked reported;
   private long checks;
 
-  /** Creates the service without starting it. The {@code certain} clock is used to expire old backups, so it must never run ahead of the real time.
+  /**
+   * Creates the service without starting it. The {@code certain} clock is used to expire old
+   * backups, so it must never run ahead of the real time.
    */
   public SiteBackupService(
       QualifiedAgentId agent,

@@ -2,7 +2,7 @@ package io.sealift.agent.certificate;
 
 import io.sealift.model.AgentId;
 import io.sealift.security.authority.CertificateAuthority;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TlsCertificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -22,7 +22,10 @@ public final class ClientCertificates {
 
   private ClientCertificates() {}
 
-  /** Creates the in-memory TLS certificate that an agent uses as both client and server. Other agents pin its SHA-256 hash from the agent's registration, so its issuer and names do not matter.
+  /**
+   * Creates the in-memory TLS certificate that an agent uses as both client and server. Other
+   * agents pin its SHA-256 hash from the agent's registration, so its issuer and names do not
+   * matter.
    */
   public static TlsCertificate create(AgentId agentId, Clock clock) {
     return CertificateAuthority.selfSigned(agentId.value(), clock.instant(), VALID);
@@ -35,7 +38,7 @@ public final class ClientCertificates {
    * agent busy.
    */
   public static TrustManager trustAnyAgentKey() {
-    return new LeafCertificateTrust(
+    return new LeafCertificateChecker(
         certificate -> {
           if (!(certificate.getPublicKey() instanceof ECPublicKey key)
               || key.getParams().getOrder().bitLength() != KEY_BITS) {
@@ -49,7 +52,7 @@ public final class ClientCertificates {
   public static Optional<String> sha256(@Nullable SSLSession session) {
     try {
       return session != null && session.getPeerCertificates()[0] instanceof X509Certificate shown
-          ? Optional.of(LeafCertificateTrust.sha256(shown))
+          ? Optional.of(LeafCertificateChecker.sha256(shown))
           : Optional.empty();
     } catch (SSLPeerUnverifiedException e) {
       return Optional.empty();

@@ -31,8 +31,8 @@ public record Manifest(
     SealContext context,
     WrappedKey wrappedKey,
     List<SegmentReceipt> segments,
-    SealedField hashes,
-    SealedField catalog) {
+    SealedManifestField hashes,
+    SealedManifestField catalog) {
   public Manifest {
     segments = List.copyOf(segments);
     int next = 0;
@@ -60,7 +60,10 @@ public record Manifest(
     return segments.stream().mapToLong(SegmentReceipt::storedBytes).sum();
   }
 
-  /** Returns the total size, in plain bytes, of the blocks that hold data. The rest of the disk is zeros. */
+  /**
+   * Returns the total size, in plain bytes, of the blocks that hold data. The rest of the disk is
+   * zeros.
+   */
   public long plainBytes() {
     return segments.stream().mapToLong(SegmentReceipt::plainBytes).sum();
   }
@@ -71,7 +74,7 @@ public record Manifest(
    */
   public Optional<SerializedCatalogEntry> openCatalog(DataKey dataKey) {
     return catalog
-        .open(dataKey, SealedField.CATALOG + snapshotId)
+        .open(dataKey, SealedManifestField.CATALOG + snapshotId)
         .map(plain -> new String(plain, StandardCharsets.UTF_8))
         .filter(text -> text.length() <= SerializedCatalogEntry.MAX_CHARACTERS)
         .map(SerializedCatalogEntry::new);
@@ -86,7 +89,7 @@ public record Manifest(
   public DiskHashes openHashes(DataKey dataKey) throws EnvelopeException {
     byte[] encoded =
         hashes
-            .open(dataKey, SealedField.HASHES + snapshotId)
+            .open(dataKey, SealedManifestField.HASHES + snapshotId)
             .orElseThrow(() -> new EnvelopeException("hashes: not sealed under this data key"));
     try {
       DiskHashes opened = DiskHashes.decode(geometry(), encoded);
@@ -115,7 +118,7 @@ public record Manifest(
       throw new IllegalArgumentException("segment %d: out of order or range".formatted(segment));
     }
     long blocks = receipt.sealedBlocks();
-    int headLength = SegmentSealer.headLength(geometry, segment);
+    int headLength = SegmentEncryptor.headLength(geometry, segment);
     if (blocks > geometry.blocksIn(segment)
         || receipt.plainBytes()
             > Math.min(geometry.segmentLength(segment), blocks * geometry.blockSizeBytes())

@@ -159,8 +159,8 @@ public final class ManifestCodec {
       SnapshotGeometry geometry,
       WrappedKey wrappedKey,
       List<SegmentReceipt> segments,
-      SealedField hashes,
-      SealedField catalog) {
+      SealedManifestField hashes,
+      SealedManifestField catalog) {
     static Body of(Manifest manifest) {
       return new Body(
           FORMAT,

@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class PartialSegmentHead implements AutoCloseable {
   static final int NOTE_LENGTH = SegmentFormat.ENTRY_HASH_OFFSET + Long.BYTES;
 
-  private final SegmentKey key;
+  private final SegmentCipher key;
 
   /**
    * The recovered block table: the frame length and GCM tag of each block. The block hashes may be
@@ -33,12 +33,12 @@ public final class PartialSegmentHead implements AutoCloseable {
   /**
    * Recovers the block table of a segment file that an interrupted attempt has left.
    *
-   * @param head the first {@link SegmentSealer#headLength} bytes of the file
+   * @param head the first {@link SegmentEncryptor#headLength} bytes of the file
    */
   public PartialSegmentHead(DataKey dataKey, SealContext context, int segment, byte[] head) {
     byte[] salt =
         Arrays.copyOfRange(head, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
-    this.key = new SegmentKey(dataKey, context, segment, salt, AeadEngine.best());
+    this.key = new SegmentCipher(dataKey, context, segment, salt, AeadEngine.best());
     int blocks = context.geometry().blocksIn(segment);
     // Try the complete block table first: the interrupted attempt may have finished its file, and
     // only failed to store or report it.
@@ -69,7 +69,9 @@ public final class PartialSegmentHead implements AutoCloseable {
     }
   }
 
-  /** Returns how many bytes the interrupted attempt had downloaded for this segment. Returns 0 for a finished file, which does not store this count.
+  /**
+   * Returns how many bytes the interrupted attempt had downloaded for this segment. Returns 0 for a
+   * finished file, which does not store this count.
    */
   public long receivedBytes() {
     return receivedBytes;
@@ -80,7 +82,9 @@ public final class PartialSegmentHead implements AutoCloseable {
     return ByteBuffer.wrap(table).getInt(block * SegmentFormat.ENTRY_LENGTH);
   }
 
-  /** Decrypts a block's frame from {@code ciphertext} into {@code frame}, using both arrays from offset 0. Returns false if authentication fails.
+  /**
+   * Decrypts a block's frame from {@code ciphertext} into {@code frame}, using both arrays from
+   * offset 0. Returns false if authentication fails.
    */
   public boolean open(int block, byte[] ciphertext, byte[] frame) {
     int from = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;

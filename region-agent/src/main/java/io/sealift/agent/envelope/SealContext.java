@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
  * shortened, lengthened or divided differently.
  */
 public record SealContext(DataKeyId sealId, SnapshotGeometry geometry) {
-  /** The number of bytes that {@link #encodeGeometry} writes: disk size, block count and segment size, each as a u64. */
+  /**
+   * The number of bytes that {@link #encodeGeometry} writes: disk size, block count and segment
+   * size, each as a u64.
+   */
   static final int GEOMETRY_LENGTH = 24;
 
   /** The number of bytes that {@link #encode} writes. */

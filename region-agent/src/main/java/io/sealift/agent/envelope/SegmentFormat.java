@@ -62,14 +62,18 @@ final class SegmentFormat {
     return TABLE_OFFSET + blockCount * ENTRY_LENGTH + TAG_LENGTH;
   }
 
-  /** Returns the total length of a segment's frames after padding: {@code frameBytes} rounded up to a multiple of the block size, and capped at the uncompressed size of the blocks.
+  /**
+   * Returns the total length of a segment's frames after padding: {@code frameBytes} rounded up to
+   * a multiple of the block size, and capped at the uncompressed size of the blocks.
    */
   static long paddedLength(BlockSet blocks, long frameBytes) {
     long step = blocks.geometry().blockSizeBytes();
     return Math.min(blocks.bytes(), (frameBytes + step - 1) / step * step);
   }
 
-  /** Writes the 64-byte header of a segment file. The header is part of every block's additional authenticated data (AAD).
+  /**
+   * Writes the 64-byte header of a segment file. The header is part of every block's additional
+   * authenticated data (AAD).
    */
   static void putHeader(ByteBuffer out, SealContext context, int segment) {
     out.putInt(MAGIC).put(VERSION).put(SUITE_AES_256_GCM_HKDF_SHA256).putShort((short) 0);

@@ -65,7 +65,10 @@ public final class SegmentHead {
     return hashes;
   }
 
-  /** Returns the file offset of the block's frame. An all-zero block has no frame, so the next frame's offset is returned. */
+  /**
+   * Returns the file offset of the block's frame. An all-zero block has no frame, so the next
+   * frame's offset is returned.
+   */
   public long offset(int block) {
     return offsets[block];
   }

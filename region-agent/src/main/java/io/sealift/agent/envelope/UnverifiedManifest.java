@@ -23,8 +23,8 @@ public final class UnverifiedManifest {
   private static final byte[] NO_SALT = new byte[0];
 
   /**
-   * The fields that every Sealift release writes. They are enough to check the HMAC, so a reader can tell a
-   * newer manifest from a damaged one.
+   * The fields that every Sealift release writes. They are enough to check the HMAC, so a reader
+   * can tell a newer manifest from a damaged one.
    */
   public record StableFields(
       RegionId region,

@@ -4,7 +4,7 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.FingerprintReply;
-import io.sealift.agent.transfer.SignedCall;
+import io.sealift.agent.transfer.SignedRequestFields;
 import io.sealift.blocks.patch.FingerprintExchange;
 import io.sealift.model.AgentId;
 import io.sealift.model.DataKeyId;
@@ -47,7 +47,9 @@ public final class SourceControlPortClient {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceControlPortClient.class);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The timeout for receiving a whole response. It allows for a 9 MiB manifest (a full 2 TiB disk) at 1 Mbit/s.
+  /**
+   * The timeout for receiving a whole response. It allows for a 9 MiB manifest (a full 2 TiB disk)
+   * at 1 Mbit/s.
    */
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(75);
 
@@ -85,7 +87,7 @@ public final class SourceControlPortClient {
       AgentRegistered agent, String ticket, DataKeyId expected, TraceParent trace, StopSignal stop)
       throws FailureException {
     HttpCall request =
-        request(agent, new SignedCall("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
+        request(agent, new SignedRequestFields("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
     return open(
         grantKeys,
         agent.agentId(),
@@ -106,7 +108,7 @@ public final class SourceControlPortClient {
   public String manifest(
       AgentRegistered agent, SnapshotId snapshot, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    SignedCall call = new SignedCall("GET", MANIFESTS + snapshot, ticket);
+    SignedRequestFields call = new SignedRequestFields("GET", MANIFESTS + snapshot, ticket);
     return answer(
         agent,
         request(agent, call, trace, ANSWER_TIMEOUT).fetch(new byte[0], ManifestCodec.MAX_LENGTH),
@@ -132,7 +134,7 @@ public final class SourceControlPortClient {
     HttpCall request =
         request(
             agent,
-            new SignedCall("POST", FingerprintReply.PATH + snapshot, ticket),
+            new SignedRequestFields("POST", FingerprintReply.PATH + snapshot, ticket),
             trace,
             BODY_TIMEOUT);
     return question(
@@ -164,12 +166,12 @@ public final class SourceControlPortClient {
   public record FingerprintQuestion(byte[] question) {}
 
   private HttpCall request(
-      AgentRegistered agent, SignedCall call, TraceParent trace, Duration timeout) {
+      AgentRegistered agent, SignedRequestFields call, TraceParent trace, Duration timeout) {
     Map<String, String> headers =
         Map.of(
             "Authorization",
-            SignedCall.TICKET_SCHEME + call.ticket(),
-            SignedCall.HEADER,
+            SignedRequestFields.TICKET_SCHEME + call.ticket(),
+            SignedRequestFields.HEADER,
             signer.header(call),
             TraceParent.HEADER,
             trace.header());

@@ -1,7 +1,7 @@
 package io.sealift.agent.grant;
 
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.kms.KeyCache;
+import io.sealift.agent.kms.DataKeyCache;
 import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
@@ -13,7 +13,9 @@ import io.sealift.protocol.message.SourceSnapshot;
  * each key. Safe for use by many threads.
  */
 public record SourceDataKeyProvider(
-    SourceAgentSelector agents, SourceControlPortClient client, KeyCache<SourceSnapshot> cache) {
+    SourceAgentSelector agents,
+    SourceControlPortClient client,
+    DataKeyCache<SourceSnapshot> cache) {
   /**
    * Returns the key of a source snapshot, from the cache or by a new grant.
    *
@@ -25,7 +27,9 @@ public record SourceDataKeyProvider(
     return cache.get(source, () -> request(source, ticket, trace, stop));
   }
 
-  /** Requests a source snapshot's data key from its region, bypassing the cache. Preflight uses this to check that the key can be obtained.
+  /**
+   * Requests a source snapshot's data key from its region, bypassing the cache. Preflight uses this
+   * to check that the key can be obtained.
    *
    * @throws FailureException as {@link SourceControlPortClient#request} does, if no agent grants
    *     the key

@@ -3,7 +3,7 @@ package io.sealift.agent.intake;
 import io.sealift.model.IdFormat;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RecordAgeEstimator;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -30,12 +30,15 @@ public final class AgentRegistryUpdater implements RecordHandler {
   private final Map<QualifiedAgentId, AgentRegistered> running = new HashMap<>();
   private final AgentRegistry agents;
   private final InstantSource steady;
-  private final RecordAge age;
+  private final RecordAgeEstimator age;
   private final RecordHandler next;
 
-  /** Creates an updater that forwards each record to {@code next}. {@code steady} must be the monotonic clock that the agent registry uses. */
+  /**
+   * Creates an updater that forwards each record to {@code next}. {@code steady} must be the
+   * monotonic clock that the agent registry uses.
+   */
   public AgentRegistryUpdater(
-      AgentRegistry agents, InstantSource steady, RecordAge age, RecordHandler next) {
+      AgentRegistry agents, InstantSource steady, RecordAgeEstimator age, RecordHandler next) {
     this.agents = agents;
     this.steady = steady;
     this.age = age;

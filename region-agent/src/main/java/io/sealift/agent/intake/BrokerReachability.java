@@ -4,7 +4,10 @@ import java.time.Duration;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.Metric;
 
-/** Detects whether a Kafka share consumer is connected to any broker. This is needed because a disconnected client busy-loops until it is closed (seen in Kafka 4.3.1). Confined to the {@link TaskFetcher}'s thread.
+/**
+ * Detects whether a Kafka share consumer is connected to any broker. This is needed because a
+ * disconnected client busy-loops until it is closed (seen in Kafka 4.3.1). Confined to the {@link
+ * TaskFetcher}'s thread.
  */
 final class BrokerReachability {
   /**

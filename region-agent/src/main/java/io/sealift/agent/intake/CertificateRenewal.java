@@ -5,7 +5,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.BackgroundScheduler;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.CertificateExpiryLog;
 import io.sealift.security.tls.Pem;
@@ -97,7 +97,7 @@ public final class CertificateRenewal implements AutoCloseable {
   private void store(String text) {
     try {
       X509Certificate renewed = Pem.certificates("the renewal", text).get(0);
-      if (new RoleCertificate(Directories.of(own.file())).renew(renewed)) {
+      if (new RoleCertificateFiles(Directories.of(own.file())).renew(renewed)) {
         wasRenewed = true;
         CertificateExpiryLog.renewed(own.file(), CertificateExpiry.of(renewed));
         show();

@@ -15,7 +15,7 @@ import io.sealift.protocol.message.DirectiveMessage.StoreAccepted;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TicketVerifier;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,10 +40,13 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
   private final TargetDirectives directives;
   private final StoreAcceptanceTracker admission;
   private final KeyDirectiveTracker keys;
-  private final CoordinatorTime time;
+  private final CoordinatorTimeEstimator time;
   private Consumer<DirectiveMessage> observer = message -> {};
 
-  /** Counters for detecting stopped coordinators. {@code missed.get(a).get(b)} is the number of ticket key announcements from coordinator {@code b} since the last one from coordinator {@code a}.
+  /**
+   * Counters for detecting stopped coordinators. {@code missed.get(a).get(b)} is the number of
+   * ticket key announcements from coordinator {@code b} since the last one from coordinator {@code
+   * a}.
    */
   private final Map<String, Map<String, Integer>> missed = new HashMap<>();
 
@@ -52,7 +55,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
       TargetDirectives directives,
       StoreAcceptanceTracker admission,
       KeyDirectiveTracker keys,
-      CoordinatorTime time,
+      CoordinatorTimeEstimator time,
       InstantSource clock) {
     super(clock);
     this.tickets = tickets;
@@ -62,7 +65,10 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     this.time = time;
   }
 
-  /** Adds an observer that receives every directive. Must be called before the first record is handled. */
+  /**
+   * Adds an observer that receives every directive. Must be called before the first record is
+   * handled.
+   */
   public DirectiveListener observedBy(Consumer<DirectiveMessage> other) {
     observer = observer.andThen(other);
     return this;
@@ -101,7 +107,9 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     }
   }
 
-  /** Decodes a directive. If the value needs a newer Sealift release, uses the Kafka record key to determine which access right, job or encryption key to block.
+  /**
+   * Decodes a directive. If the value needs a newer Sealift release, uses the Kafka record key to
+   * determine which access right, job or encryption key to block.
    */
   private DirectiveMessage decode(String key, byte[] value) throws MessageFormatException {
     try {
@@ -140,7 +148,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
       if (isNew(record)) {
         time.recordAnnouncement(now, confirmed);
       } else {
-        time.resume(new CoordinatorTime.Estimate(confirmed, confirmed));
+        time.resume(new CoordinatorTimeEstimator.Estimate(confirmed, confirmed));
       }
     } else if (message instanceof JobDirectives newest) {
       directives.apply(newest);

@@ -54,7 +54,7 @@ public final class Heartbeat implements AutoCloseable {
     attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::sendBestEffort);
     AgentRegistered agent = registration.get();
     // Wake a resting agent if its registration has changed. Ignore the timestamp, the view, and
-// the free and total disk space (the total also varies on ZFS).
+    // the free and total disk space (the total also varies on ZFS).
     var steady =
         Optional.of(
             agent

@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Tracks whether an agent is busy or resting. After two minutes without work or errors, the agent rests: it leaves its Kafka share group and minimizes traffic, because some sites have metered links. Time is measured by counting heartbeats. Thread-safe.
+/**
+ * Tracks whether an agent is busy or resting. After two minutes without work or errors, the agent
+ * rests: it leaves its Kafka share group and minimizes traffic, because some sites have metered
+ * links. Time is measured by counting heartbeats. Thread-safe.
  */
 public final class IdleState {
   /** The heartbeat interval, at which {@link #tick} must be called. */

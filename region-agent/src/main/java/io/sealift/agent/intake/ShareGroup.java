@@ -65,7 +65,8 @@ public record ShareGroup(RegionId region) {
 
   /**
    * Configures the group in the broker: new members get work at once and start at the oldest task,
-   * and a task that was handed out but not acknowledged is soon handed out again. Blocks indefinitely until Kafka is reachable and permits access.
+   * and a task that was handed out but not acknowledged is soon handed out again. Blocks
+   * indefinitely until Kafka is reachable and permits access.
    *
    * @param waits receives each new reason for the wait
    * @throws IllegalStateException if the broker refuses a necessary setting

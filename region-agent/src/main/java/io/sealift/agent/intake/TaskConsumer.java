@@ -12,8 +12,8 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.runtime.telemetry.TraceScope;
-import io.sealift.runtime.telemetry.Traces;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -28,9 +28,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Consumes and runs the tasks of the region's Kafka share group until stopped. Each slot runs one task at a time.
+/**
+ * Consumes and runs the tasks of the region's Kafka share group until stopped. Each slot runs one
+ * task at a time.
  *
- * <p>Prefetches one extra task, which starts as soon as a slot is free. Prefetching more would withhold tasks from other agents.
+ * <p>Prefetches one extra task, which starts as soon as a slot is free. Prefetching more would
+ * withhold tasks from other agents.
  */
 public final class TaskConsumer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskConsumer.class);
@@ -43,14 +46,16 @@ public final class TaskConsumer implements AutoCloseable {
    */
   private static final int MOST_STUCK = 16;
 
-  /** How many times this agent hands a task back to Kafka when an earlier attempt at it is hung here. The value is below Kafka's limit of five deliveries per record.
+  /**
+   * How many times this agent hands a task back to Kafka when an earlier attempt at it is hung
+   * here. The value is below Kafka's limit of five deliveries per record.
    */
   private static final int RELEASES = 3;
 
   private final TaskRunner work;
   private final int slots;
   private final TaskRecordDecoder reader;
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CopySlots places;
   private final ExecutorService workers;
@@ -164,7 +169,9 @@ public final class TaskConsumer implements AutoCloseable {
     }
   }
 
-  /** Runs fetched tasks on worker threads. Only the fetcher thread acquires slots, so checking for a free slot and then taking it cannot race.
+  /**
+   * Runs fetched tasks on worker threads. Only the fetcher thread acquires slots, so checking for a
+   * free slot and then taking it cannot race.
    */
   private final class SlotWorkers implements TaskFetcher.Workers {
     @Override

@@ -1,6 +1,6 @@
 package io.sealift.agent.intake;
 
-import io.sealift.net.kafka.ConsumerClockGuard;
+import io.sealift.net.kafka.ConsumerClockJumpGuard;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import java.time.Duration;
@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches tasks one at a time from the region's Kafka share group, whenever the agent has capacity. A task is acknowledged as soon as its attempt starts, because a share consumer with an unacknowledged record receives no more records (seen in Kafka 4.4.0). The engine then monitors the attempt. This class owns the agent's only share consumer, and is confined to one thread.
+/**
+ * Fetches tasks one at a time from the region's Kafka share group, whenever the agent has capacity.
+ * A task is acknowledged as soon as its attempt starts, because a share consumer with an
+ * unacknowledged record receives no more records (seen in Kafka 4.4.0). The engine then monitors
+ * the attempt. This class owns the agent's only share consumer, and is confined to one thread.
  */
 public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
@@ -47,12 +51,18 @@ public final class TaskFetcher implements Runnable {
     /** Waits until the agent has capacity to start another task. Returns false on timeout. */
     boolean awaitSlot(Duration timeout) throws InterruptedException;
 
-    /** Tries to start the record's task, and returns how to acknowledge the record: {@code ACCEPT} if the task was started, {@code REJECT} if it is not a valid task for this region, or {@code RELEASE} if another agent should run it.
+    /**
+     * Tries to start the record's task, and returns how to acknowledge the record: {@code ACCEPT}
+     * if the task was started, {@code REJECT} if it is not a valid task for this region, or {@code
+     * RELEASE} if another agent should run it.
      */
     AcknowledgeType start(ConsumerRecord<String, byte[]> record);
   }
 
-  /** Creates a fetcher that runs until the {@code stopped} latch opens. {@link ShareGroup#configure} must have been called before the fetcher runs. */
+  /**
+   * Creates a fetcher that runs until the {@code stopped} latch opens. {@link ShareGroup#configure}
+   * must have been called before the fetcher runs.
+   */
   public TaskFetcher(
       KafkaSettings kafka,
       ShareGroup group,
@@ -83,7 +93,10 @@ public final class TaskFetcher implements Runnable {
     }
   }
 
-  /** Notifies the fetcher that a topic was deleted and recreated. If it is the task topic, the fetcher replaces its Kafka consumer, which might otherwise poll the old topic forever. May be called from any thread.
+  /**
+   * Notifies the fetcher that a topic was deleted and recreated. If it is the task topic, the
+   * fetcher replaces its Kafka consumer, which might otherwise poll the old topic forever. May be
+   * called from any thread.
    */
   void onTopicRecreated(String topic) {
     if (topic.equals(group.topic())) {
@@ -113,7 +126,7 @@ public final class TaskFetcher implements Runnable {
   }
 
   // Catch everything, because no other thread fetches tasks. For example, the Kafka client throws
-// a NullPointerException if a record batch has a corrupt version field.
+  // a NullPointerException if a record batch has a corrupt version field.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void consume() throws InterruptedException {
     if (health.isUnreachable()) {
@@ -122,7 +135,7 @@ public final class TaskFetcher implements Runnable {
     }
     isTopicNew = false;
     try (KafkaShareConsumer<String, byte[]> consumer = new KafkaShareConsumer<>(properties());
-        ConsumerClockGuard clock = new ConsumerClockGuard(consumer::wakeup)) {
+        ConsumerClockJumpGuard clock = new ConsumerClockJumpGuard(consumer::wakeup)) {
       consumer.setAcknowledgementCommitCallback((records, problem) -> logFailure(problem));
       consumer.subscribe(List.of(group.topic()));
       BrokerReachability brokers = new BrokerReachability(consumer);

@@ -59,7 +59,9 @@ final class TaskRecordDecoder {
     }
   }
 
-  /** The task fields that are the same in all Sealift releases, and so can be read even from a newer task format.
+  /**
+   * The task fields that are the same in all Sealift releases, and so can be read even from a newer
+   * task format.
    */
   private record StableTaskFields(TaskHeader head) {}
 

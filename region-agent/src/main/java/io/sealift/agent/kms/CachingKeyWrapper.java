@@ -20,24 +20,26 @@ public final class CachingKeyWrapper implements KeyWrapper {
 
   private final KeyWrapper wrapper;
   private final KeyCatalog catalog;
-  private final KeyCache<CacheKey> cache;
+  private final DataKeyCache<CacheKey> cache;
   private final String user;
 
   public CachingKeyWrapper(KeyWrapper wrapper, KeyCatalog catalog, InstantSource clock) {
-    this(wrapper, catalog, KeyCache.whileUsed(clock), "");
+    this(wrapper, catalog, DataKeyCache.whileUsed(clock), "");
   }
 
   private CachingKeyWrapper(
-      KeyWrapper wrapper, KeyCatalog catalog, KeyCache<CacheKey> cache, String user) {
+      KeyWrapper wrapper, KeyCatalog catalog, DataKeyCache<CacheKey> cache, String user) {
     this.wrapper = wrapper;
     this.catalog = catalog;
     this.cache = cache;
     this.user = user;
   }
 
-  /** Returns the data key cache, which is shared with all wrappers returned by {@link #on}. The creator of the original wrapper must close the cache.
+  /**
+   * Returns the data key cache, which is shared with all wrappers returned by {@link #on}. The
+   * creator of the original wrapper must close the cache.
    */
-  public KeyCache<?> cache() {
+  public DataKeyCache<?> cache() {
     return cache;
   }
 
@@ -61,7 +63,7 @@ public final class CachingKeyWrapper implements KeyWrapper {
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     CacheKey name = new CacheKey(wrapped, context, user);
-    KeyCache.KeyLoader<KmsException> source = () -> wrapper.unwrap(wrapped, context);
+    DataKeyCache.KeyLoader<KmsException> source = () -> wrapper.unwrap(wrapped, context);
     // If the key is not usable, bypass the cache and let the key service refuse the call, so that
     // the reason is exact and is in the audit log.
     return catalog.isUsable(wrapped.keyId(), wrapped.keyVersion()) && isConfirmed(wrapped, context)

@@ -31,7 +31,9 @@ public final class DoubleWrappingKms implements Kms {
 
   private record CacheKey(String blob, EncryptionContext context) {}
 
-  /** A cache entry for a doubly wrapped key, after the outer layer ({@link ExternalMasterKey}) has been decrypted. The entry's lock lets concurrent threads share one decryption request.
+  /**
+   * A cache entry for a doubly wrapped key, after the outer layer ({@link ExternalMasterKey}) has
+   * been decrypted. The entry's lock lets concurrent threads share one decryption request.
    */
   private final class CachedWrappedKey {
     private String blob = "";

@@ -33,7 +33,9 @@ public interface ExternalMasterKey {
   boolean isUnavailable();
 
   /**
-   * Checks that this key can decrypt {@code sealed}, and returns a one-line reason if it cannot. The result is cached for up to a minute. While this check fails, failures to decrypt other ciphertexts are treated as an outage.
+   * Checks that this key can decrypt {@code sealed}, and returns a one-line reason if it cannot.
+   * The result is cached for up to a minute. While this check fails, failures to decrypt other
+   * ciphertexts are treated as an outage.
    */
   Optional<String> problem(String sealed, byte[] context);
 

@@ -33,10 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A decorator that retries, measures and audits the calls of another key service. Thread-safe if the delegate is.
+ * A decorator that retries, measures and audits the calls of another key service. Thread-safe if
+ * the delegate is.
  *
- * <p>A call is retried if the key service does not answer, but not after a refusal, nor during an outage of Vault or the bucket. Each use and each change of a key has one audit record, written before the
- * caller gets the result. Listing keys is not recorded.
+ * <p>A call is retried if the key service does not answer, but not after a refusal, nor during an
+ * outage of Vault or the bucket. Each use and each change of a key has one audit record, written
+ * before the caller gets the result. Listing keys is not recorded.
  */
 public final class MonitoredKms implements Kms {
   private static final Logger LOGGER = LoggerFactory.getLogger(MonitoredKms.class);

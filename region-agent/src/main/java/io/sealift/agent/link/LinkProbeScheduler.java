@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tests the network links to the regions that this region fetches from. A newly seen agent is
  * probed at once, and a link in use every 30 seconds. Other links are probed rarely, because a
- * probe costs both sides traffic. Only one agent per region sends probes, to at most three agents of each other region. Probes run in a thread
- * pool, because an unreachable port takes seconds.
+ * probe costs both sides traffic. Only one agent per region sends probes, to at most three agents
+ * of each other region. Probes run in a thread pool, because an unreachable port takes seconds.
  */
 public final class LinkProbeScheduler implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(2);
@@ -152,7 +152,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
       return isResting ? AgentMessage.RESTING_REPEAT : AFTER_PROBLEM;
     }
     // Also count the link as used if its source has no live agent: a failed request over this
-// link may have marked the agents as down.
+    // link may have marked the agents as down.
     boolean isUsed =
         rates.apply(last.source()).isPresent() || sources.live(last.source()).isEmpty();
     return isUsed && !isResting ? LinkProbeResult.INTERVAL : UNUSED;

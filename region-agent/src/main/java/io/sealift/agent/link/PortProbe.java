@@ -11,7 +11,7 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class PortProbe {
     if (!isThorough && e instanceof SSLException) {
       return NetworkPathFault.otherMachine("it lacks the agent's certificate");
     }
-    var trust = LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+    var trust = LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
     return new NetworkPathProbe(agent.controlEndpoint(), PortKind.CONTROL, Optional.of(trust))
         .fault()
         .orElse(new NetworkPathFault(NetworkPathFault.Cause.SILENT, "no answer"));

@@ -3,8 +3,8 @@ package io.sealift.agent.patch;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.StoredDisk;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.PatchPendingException;
@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FingerprintExchanges implements AutoCloseable {
   /**
-   * The maximum number of fingerprint exchanges that are kept. It exceeds the usual number of sites.
+   * The maximum number of fingerprint exchanges that are kept. It exceeds the usual number of
+   * sites.
    */
   private static final int MAX = 64;
 
@@ -42,11 +43,15 @@ final class FingerprintExchanges implements AutoCloseable {
   private static final Duration KEPT = Duration.ofHours(1);
 
   /**
-   * Bounds the disk space of a fingerprint table. The table covers at most this multiple of the newer version's data size.
+   * Bounds the disk space of a fingerprint table. The table covers at most this multiple of the
+   * newer version's data size.
    */
   private static final int TABLE_FACTOR = 16;
 
-  /** The state of one fingerprint exchange. Until the exchange is complete, only one request at a time accesses it. */
+  /**
+   * The state of one fingerprint exchange. Until the exchange is complete, only one request at a
+   * time accesses it.
+   */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   record Entry(FingerprintExchange survey, byte[] secret, AtomicBoolean isComplete) {}
 
@@ -99,7 +104,7 @@ final class FingerprintExchanges implements AutoCloseable {
       FingerprintReply reply,
       CommittedSnapshots snapshots)
       throws FailureException, MessageFormatException {
-    OpenedSnapshot opened = snapshots.openCached(pair.newer());
+    UnlockedSnapshot opened = snapshots.openCached(pair.newer());
     try (StoredDisk newer = snapshots.disk(opened)) {
       @Nullable Entry entry = entries.getIfPresent(pair);
       if (entry == null) {

@@ -32,13 +32,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes one patch using all processors. It first indexes the older version, and then writes a file for each changed segment. There is no time budget, so the result does not depend on the machine's load.
+ * Computes one patch using all processors. It first indexes the older version, and then writes a
+ * file for each changed segment. There is no time budget, so the result does not depend on the
+ * machine's load.
  */
 final class PatchComputation {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchComputation.class);
 
   /**
-   * How long an idle computation keeps its page index. The index is needed again if the patch does not fit into the transfer cache, because its segments are then computed on demand.
+   * How long an idle computation keeps its page index. The index is needed again if the patch does
+   * not fit into the transfer cache, because its segments are then computed on demand.
    */
   private static final Duration IDLE = Duration.ofMinutes(10);
 
@@ -95,7 +98,8 @@ final class PatchComputation {
   }
 
   /**
-   * Aborts the computation if a worker thread has hung for {@code limit}, so that the sites fetch whole blocks instead. Must be called once a second.
+   * Aborts the computation if a worker thread has hung for {@code limit}, so that the sites fetch
+   * whole blocks instead. Must be called once a second.
    */
   void watch(Duration limit) {
     for (WorkerStopSignal worker : workers) {

@@ -1,11 +1,11 @@
 package io.sealift.agent.patch;
 
-import io.sealift.agent.envelope.PatchHead;
-import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.PatchCipher;
+import io.sealift.agent.envelope.PatchTable;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
-import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.StoredDisk;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.disk.BlockHashes;
@@ -36,7 +36,8 @@ import java.util.Optional;
  * @param older the older version's name in the patch's files
  * @param secret the older version's secret, from which the patch's keys are derived
  * @param held this region's copy of the older version
- * @param surveyed a site's completed fingerprint exchange, used if {@code held} is empty. This record does not close it
+ * @param surveyed a site's completed fingerprint exchange, used if {@code held} is empty. This
+ *     record does not close it
  */
 @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
 record PatchInputs(
@@ -55,7 +56,7 @@ record PatchInputs(
   void make(
       int segment, DeltaBaseIndex pages, TransferCache spare, PatchBufferPool pool, StopSignal stop)
       throws FailureException {
-    OpenedSnapshot opened = snapshots.openCached(newer);
+    UnlockedSnapshot opened = snapshots.openCached(newer);
     try (StoredDisk disk = snapshots.disk(opened);
         DeltaBase bytes = openOlder(disk.geometry())) {
       BlockHashes hashes = disk.hashes(segment);
@@ -64,10 +65,10 @@ record PatchInputs(
               ? surveyed.get().unchangedIn(segment)
               : bytes.candidates(hashes).toBitSet();
       BlockSet changed = hashes.blocks().without(unchanged);
-      int headLength = PatchHead.length(disk.geometry(), segment);
-      PatchKey.KeyMaterial keys =
-          new PatchKey.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret);
-      List<PatchHead.WindowLocation> units = new ArrayList<>();
+      int headLength = PatchTable.length(disk.geometry(), segment);
+      PatchCipher.KeyMaterial keys =
+          new PatchCipher.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret);
+      List<PatchTable.WindowLocation> units = new ArrayList<>();
       try (PatchWriter file =
           new PatchWriter(
               spare,
@@ -79,14 +80,14 @@ record PatchInputs(
             .make(
                 changed,
                 pool.lenderFor(stop),
-                unit -> append(file, new PatchHead(hashes, units).fileLength(), unit, units));
+                unit -> append(file, new PatchTable(hashes, units).fileLength(), unit, units));
         // Discard the patch if the older version was deleted meanwhile. Opening that version does
         // not detect the deletion while its manifest is cached.
         if (held.isPresent() && !(bytes.isPresent() && snapshots.exists(held.get()))) {
           throw new FailureException(
               FailureCode.UNSUPPORTED, "the older version can no longer be read");
         }
-        file.complete(new PatchHead(hashes, units));
+        file.complete(new PatchTable(hashes, units));
       } catch (IOException e) {
         throw notStored(e);
       }
@@ -94,10 +95,10 @@ record PatchInputs(
   }
 
   private static void append(
-      PatchWriter file, long offset, PatchWindow unit, List<PatchHead.WindowLocation> units)
+      PatchWriter file, long offset, PatchWindow unit, List<PatchTable.WindowLocation> units)
       throws FailureException {
-    PatchHead.WindowLocation place =
-        PatchHead.WindowLocation.at(offset, unit.blocks(), unit.bytes().length);
+    PatchTable.WindowLocation place =
+        PatchTable.WindowLocation.at(offset, unit.blocks(), unit.bytes().length);
     units.add(place);
     try {
       file.write(place, unit);

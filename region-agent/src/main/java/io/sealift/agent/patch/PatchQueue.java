@@ -46,8 +46,11 @@ final class PatchQueue {
     unmade.addAll(segments);
   }
 
-  /** Takes the next segment to compute, which the caller must {@link #finish}.
- * @param mayMakeAhead whether to also consider segments that no site has requested yet */
+  /**
+   * Takes the next segment to compute, which the caller must {@link #finish}.
+   *
+   * @param mayMakeAhead whether to also consider segments that no site has requested yet
+   */
   synchronized OptionalInt take(boolean mayMakeAhead) {
     OptionalInt next =
         Stream.concat(wanted.keySet().stream(), mayMakeAhead ? unmade.stream() : Stream.empty())
@@ -93,7 +96,10 @@ final class PatchQueue {
     return failure.isEmpty() && unmade.isEmpty();
   }
 
-  /** Marks the queue as failed. Pending and future requests all receive the first failure that was recorded. */
+  /**
+   * Marks the queue as failed. Pending and future requests all receive the first failure that was
+   * recorded.
+   */
   void fail(FailureException cause) {
     List<CompletableFuture<Void>> waiting;
     synchronized (this) {

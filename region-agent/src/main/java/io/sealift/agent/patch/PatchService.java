@@ -30,8 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Computes, caches and serves the patches that other regions request from this agent. The first
  * request for a pair of versions starts a {@link PatchComputation}, and all later ones get its
- * files. The pair is taken from the signed ticket, so a site cannot request arbitrary patches. Safe for use by
- * many threads.
+ * files. The pair is taken from the signed ticket, so a site cannot request arbitrary patches. Safe
+ * for use by many threads.
  */
 public final class PatchService implements AutoCloseable {
   /**
@@ -181,7 +181,9 @@ public final class PatchService implements AutoCloseable {
                     FailureCode.UNSUPPORTED, "the ticket names no older version here"));
   }
 
-  /** Aborts the patch computations that have hung for {@code limit}. Must be called once a second. */
+  /**
+   * Aborts the patch computations that have hung for {@code limit}. Must be called once a second.
+   */
   public void watch(Duration limit) {
     jobs.forEach(
         (pair, job) -> {

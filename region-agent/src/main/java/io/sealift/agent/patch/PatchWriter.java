@@ -1,7 +1,7 @@
 package io.sealift.agent.patch;
 
-import io.sealift.agent.envelope.PatchHead;
-import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.PatchCipher;
+import io.sealift.agent.envelope.PatchTable;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.patch.PatchWindow;
 import java.io.IOException;
@@ -14,7 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 
 /**
- * Writes one segment's patch file, encrypted under a new key. The file becomes visible only when it is complete. Thread-safe.
+ * Writes one segment's patch file, encrypted under a new key. The file becomes visible only when it
+ * is complete. Thread-safe.
  */
 public final class PatchWriter implements AutoCloseable {
   private static final int PIECE_BYTES = 256 << 10;
@@ -22,7 +23,7 @@ public final class PatchWriter implements AutoCloseable {
   private final Path path;
   private final Path draft;
   private final FileChannel file;
-  private final PatchKey key;
+  private final PatchCipher key;
 
   /**
    * The blocks that were written. A patch window must not be sealed twice, because its first block
@@ -37,7 +38,7 @@ public final class PatchWriter implements AutoCloseable {
    * @throws IOException also if it does not fit into the transfer cache
    */
   public PatchWriter(
-      TransferCache spare, Path path, PatchKey.KeyMaterial keys, int segment, long maxBytes)
+      TransferCache spare, Path path, PatchCipher.KeyMaterial keys, int segment, long maxBytes)
       throws IOException {
     if (!spare.makeRoom(maxBytes)) {
       throw new IOException("the disk is too full");
@@ -49,7 +50,7 @@ public final class PatchWriter implements AutoCloseable {
   }
 
   /** Seals a patch window and writes it at its location, unless it was written before. */
-  public synchronized void write(PatchHead.WindowLocation place, PatchWindow unit)
+  public synchronized void write(PatchTable.WindowLocation place, PatchWindow unit)
       throws IOException {
     if (!written.intersects(unit.blocks().toBitSet())) {
       written.or(unit.blocks().toBitSet());
@@ -61,7 +62,7 @@ public final class PatchWriter implements AutoCloseable {
    * Writes the head, and renames the file to its final name, if all patch windows that the head
    * lists were written. Call it at most once.
    */
-  public synchronized void complete(PatchHead head) throws IOException {
+  public synchronized void complete(PatchTable head) throws IOException {
     if (head.units().stream().allMatch(unit -> written.intersects(unit.blocks().toBitSet()))) {
       write(key.seal(head), 0);
       // Sync before the rename: a patch truncated by a power cut would make each site fetch whole

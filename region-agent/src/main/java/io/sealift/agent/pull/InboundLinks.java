@@ -14,7 +14,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Tracks the connections and measured speed of the network link from each source region. Shared by all attempts. Thread-safe. */
+/**
+ * Tracks the connections and measured speed of the network link from each source region. Shared by
+ * all attempts. Thread-safe.
+ */
 public final class InboundLinks {
   /**
    * The link from one region.

@@ -9,7 +9,9 @@ import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.util.BitSet;
 
 /**
- * Fetches a segment's missing blocks over one or more connections. On a high-latency link, where packet loss slows a single connection down, helper threads fetch parts in parallel with the attempt's main thread.
+ * Fetches a segment's missing blocks over one or more connections. On a high-latency link, where
+ * packet loss slows a single connection down, helper threads fetch parts in parallel with the
+ * attempt's main thread.
  */
 final class ParallelSegmentFetcher {
   /**
@@ -48,7 +50,7 @@ final class ParallelSegmentFetcher {
   private final SegmentDownloader pull;
   private final FetchStrategy parts;
   private final LinkConnectionScaler link;
-  private final PullThreads threads;
+  private final SegmentFetchThreads threads;
 
   /** The missing blocks that a thread is pulling. */
   private final BitSet taken = new BitSet();
@@ -59,10 +61,13 @@ final class ParallelSegmentFetcher {
     this.pull = pull;
     this.parts = parts;
     this.link = pull.link().connections();
-    this.threads = new PullThreads(link, context);
+    this.threads = new SegmentFetchThreads(link, context);
   }
 
-  /** Fetches the segment in parallel parts, until the {@link FetchStrategy} has no blocks left to fetch. */
+  /**
+   * Fetches the segment in parallel parts, until the {@link FetchStrategy} has no blocks left to
+   * fetch.
+   */
   static void run(AttemptContext context, SegmentDownloader pull, FetchStrategy parts)
       throws FailureException {
     if (!parts.open().isEmpty()) {
@@ -80,7 +85,9 @@ final class ParallelSegmentFetcher {
   }
 
   /**
-   * Claims the next blocks for the attempt's main thread, or returns an empty set if none are left. Waits while helper threads hold all remaining blocks, because a helper that fails hands its blocks back.
+   * Claims the next blocks for the attempt's main thread, or returns an empty set if none are left.
+   * Waits while helper threads hold all remaining blocks, because a helper that fails hands its
+   * blocks back.
    */
   private synchronized BlockSet awaitPart() throws FailureException {
     try {
@@ -126,7 +133,9 @@ final class ParallelSegmentFetcher {
         context.rateLimiter().bytesPerSecond() / 2 / link.used());
   }
 
-  /** Starts helper threads until the link has enough connections, or no unassigned blocks remain. */
+  /**
+   * Starts helper threads until the link has enough connections, or no unassigned blocks remain.
+   */
   private synchronized void startThreads() {
     long maxBytes = furtherPartBytes();
     for (BlockSet part = takePart(maxBytes); !part.isEmpty(); part = takePart(maxBytes)) {

@@ -2,10 +2,10 @@ package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.envelope.EnvelopeException;
-import io.sealift.agent.envelope.PatchHead;
-import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.PatchCipher;
+import io.sealift.agent.envelope.PatchTable;
 import io.sealift.agent.grant.SourceControlPortClient;
-import io.sealift.agent.patch.RelayedPatch;
+import io.sealift.agent.patch.HubPatchCacheWriter;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.transfer.BlockPortUrlPath;
@@ -52,7 +52,7 @@ public final class PatchDownload implements AutoCloseable {
   private static final int MAX_TRIES = 3;
 
   /** A patch file at the source, with its key and its decrypted head. */
-  record File(String path, PatchKey key, PatchHead head) {}
+  record File(String path, PatchCipher key, PatchTable head) {}
 
   /**
    * The older version in this region, to which the patch is applied.
@@ -115,7 +115,7 @@ public final class PatchDownload implements AutoCloseable {
    * @throws FailureException in an outage of the source, if the receiver cannot write, or if the
    *     attempt must stop
    */
-  public void apply(SegmentReceiver receiver, PatchBufferPool pool, RelayedPatch hub)
+  public void apply(SegmentReceiver receiver, PatchBufferPool pool, HubPatchCacheWriter hub)
       throws FailureException {
     PatchApplier applier = new PatchApplier(base().version(), base().reuse(), context);
     BitSet tried = new BitSet();
@@ -162,7 +162,8 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   /**
-   * Whether this failure means that the copy should continue without the patch. If the source snapshot itself is faulty, the later request for whole blocks fails too.
+   * Whether this failure means that the copy should continue without the patch. If the source
+   * snapshot itself is faulty, the later request for whole blocks fails too.
    */
   private static boolean meansNoPatch(FailureCode code) {
     return code == FailureCode.NEEDS_UPGRADE
@@ -178,9 +179,9 @@ public final class PatchDownload implements AutoCloseable {
                 : BlockPortUrlPath.Kind.SURVEYED_PATCHES);
     for (int tries = 1; ; tries++) {
       byte[] bytes = awaitHead(path, secret);
-      PatchKey key = segment.patchKeys(secret).of(pull.segment(), bytes);
+      PatchCipher key = segment.patchKeys(secret).of(pull.segment(), bytes);
       try {
-        PatchHead head = key.openHead(bytes);
+        PatchTable head = key.openHead(bytes);
         segment.require(head.hashes());
         return new File(path, key, head);
       } catch (FailureException e) {
@@ -193,7 +194,7 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   private byte[] awaitHead(String path, byte[] secret) throws FailureException {
-    byte[] bytes = new byte[PatchHead.length(pull.wanted().geometry(), pull.segment())];
+    byte[] bytes = new byte[PatchTable.length(pull.wanted().geometry(), pull.segment())];
     RetryLoop pauses = new RetryLoop(Backoff.POLL);
     for (int surveys = 0; ; ) {
       try {
@@ -223,7 +224,8 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   /**
-   * Sends the older version's fingerprints to the source. They are protected by the control port's TLS, because the source's data key is known to other regions too.
+   * Sends the older version's fingerprints to the source. They are protected by the control port's
+   * TLS, because the source's data key is known to other regions too.
    */
   private void answerSurvey(byte[] secret) throws FailureException {
     FingerprintResponder answers =
@@ -263,7 +265,7 @@ public final class PatchDownload implements AutoCloseable {
   /** Wipes the file's key. */
   @Override
   public void close() {
-    file.map(File::key).ifPresent(PatchKey::close);
+    file.map(File::key).ifPresent(PatchCipher::close);
     file = Optional.empty();
   }
 }

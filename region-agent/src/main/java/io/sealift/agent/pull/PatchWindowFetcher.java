@@ -1,7 +1,7 @@
 package io.sealift.agent.pull;
 
 import io.sealift.agent.envelope.EnvelopeException;
-import io.sealift.agent.envelope.PatchHead;
+import io.sealift.agent.envelope.PatchTable;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.blocks.transfer.SegmentReceiver;
@@ -17,13 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches and applies the windows of a patch file in a single pass. A retry uses a new instance. Thread-safe.
+ * Fetches and applies the windows of a patch file in a single pass. A retry uses a new instance.
+ * Thread-safe.
  */
 final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchWindowFetcher.class);
 
   /**
-   * The number of consecutive patch windows that may fail their hash check before the patch is abandoned. The delta base is then assumed to be missing or different.
+   * The number of consecutive patch windows that may fail their hash check before the patch is
+   * abandoned. The delta base is then assumed to be missing or different.
    */
   private static final int MAX_MISMATCHES = 4;
 
@@ -33,7 +35,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   /** Applies a decrypted patch window. Returns whether all its blocks have matched their hashes. */
   @FunctionalInterface
   interface WindowConsumer {
-    boolean apply(PatchHead.WindowLocation place, PatchWindow unit) throws FailureException;
+    boolean apply(PatchTable.WindowLocation place, PatchWindow unit) throws FailureException;
   }
 
   private final PatchDownload.File file;
@@ -84,7 +86,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
     return file.head().hashes().blocks().and(open);
   }
 
-  private List<PatchHead.WindowLocation> unitsOf(BlockSet blocks) {
+  private List<PatchTable.WindowLocation> unitsOf(BlockSet blocks) {
     BitSet numbers = blocks.toBitSet();
     return file.head().units().stream()
         .filter(unit -> unit.blocks().toBitSet().intersects(numbers))
@@ -95,7 +97,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   public BlockSet first(BlockSet blocks, long maxBytes) {
     BitSet first = new BitSet();
     long bytes = 0;
-    for (PatchHead.WindowLocation unit : unitsOf(blocks)) {
+    for (PatchTable.WindowLocation unit : unitsOf(blocks)) {
       bytes += unit.range().length();
       if (!first.isEmpty() && bytes > maxBytes) {
         break;
@@ -108,11 +110,11 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   @Override
   public ParallelSegmentFetcher.PartFetcher over(SegmentDownloader pull) {
     return part -> {
-      List<PatchHead.WindowLocation> units = unitsOf(part);
+      List<PatchTable.WindowLocation> units = unitsOf(part);
       pull.need(
           file.path(),
-          ByteRange.coalesce(units.stream().map(PatchHead.WindowLocation::range).toList()));
-      for (PatchHead.WindowLocation place : units) {
+          ByteRange.coalesce(units.stream().map(PatchTable.WindowLocation::range).toList()));
+      for (PatchTable.WindowLocation place : units) {
         if (isUseless) {
           return;
         }
@@ -134,11 +136,11 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
     }
   }
 
-  private synchronized void markTried(PatchHead.WindowLocation place) {
+  private synchronized void markTried(PatchTable.WindowLocation place) {
     tried.or(place.blocks().toBitSet());
   }
 
-  private Optional<PatchWindow> get(SegmentDownloader pull, PatchHead.WindowLocation place)
+  private Optional<PatchWindow> get(SegmentDownloader pull, PatchTable.WindowLocation place)
       throws FailureException {
     byte[] sealed = new byte[(int) place.range().length()];
     try {

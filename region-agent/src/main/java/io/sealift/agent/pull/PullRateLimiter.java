@@ -8,7 +8,10 @@ import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.model.StopSignal;
 
-/** Applies both the job's and the region's rate limit to one segment download. Confined to one thread. */
+/**
+ * Applies both the job's and the region's rate limit to one segment download. Confined to one
+ * thread.
+ */
 final class PullRateLimiter {
   private final AttemptContext context;
   private final RegionRateLimiter region;

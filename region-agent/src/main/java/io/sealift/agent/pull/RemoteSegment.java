@@ -3,10 +3,10 @@ package io.sealift.agent.pull;
 import io.sealift.agent.attempt.BlockBufferPool;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.PatchCipher;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentDecryptor;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.envelope.SegmentOpener;
 import io.sealift.agent.envelope.TamperedBlockException;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
@@ -25,7 +25,7 @@ public final class RemoteSegment implements AutoCloseable {
   private final DiskHashes disk;
   private final BlockBufferPool.Lease buffers;
   private final StageTimer timer;
-  private @Nullable SegmentOpener opener;
+  private @Nullable SegmentDecryptor opener;
 
   /**
    * Creates a segment that is fetched lazily.
@@ -56,7 +56,8 @@ public final class RemoteSegment implements AutoCloseable {
    */
   public synchronized SegmentHead head(SegmentDownloader pull) throws FailureException {
     if (opener == null) {
-      SegmentOpener fetched = new SegmentOpener(dataKey, content, pull.segment(), pull.head());
+      SegmentDecryptor fetched =
+          new SegmentDecryptor(dataKey, content, pull.segment(), pull.head());
       try {
         disk.require(fetched.head().hashes());
       } catch (FailureException e) {
@@ -76,8 +77,8 @@ public final class RemoteSegment implements AutoCloseable {
     disk.require(hashes);
   }
 
-  PatchKey.KeyMaterial patchKeys(byte[] olderSecret) {
-    return new PatchKey.KeyMaterial(dataKey, content, olderSecret);
+  PatchCipher.KeyMaterial patchKeys(byte[] olderSecret) {
+    return new PatchCipher.KeyMaterial(dataKey, content, olderSecret);
   }
 
   BlockBufferPool.Lease buffers() {

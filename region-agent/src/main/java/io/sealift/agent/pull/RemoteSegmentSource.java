@@ -2,7 +2,7 @@ package io.sealift.agent.pull;
 
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.blocks.transfer.SegmentSource;
 import io.sealift.model.FailureException;
@@ -40,7 +40,7 @@ final class RemoteSegmentSource implements SegmentSource {
     long nanos = 0;
     for (int block : blocks.numbers()) {
       ByteBuffer sealed = arriving.clear().limit(head.storedLength(block));
-      CheckedBlock.FrameReader frame = into -> segment.open(block, sealed, into);
+      VerifiedBlockBuffer.FrameReader frame = into -> segment.open(block, sealed, into);
       pull.block(head, block, sealed, () -> arrivals.accept(block, frame));
       nanos += pull.lastReadNanos();
     }

@@ -2,8 +2,8 @@ package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.envelope.TamperedBlockException;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.BlockPortUrlPath;
@@ -30,7 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads one encrypted segment, or its patch, from any agent of the source region. After a broken connection, it resumes at the same byte. A block that fails to decrypt is fetched again a few times. Confined to one thread.
+ * Downloads one encrypted segment, or its patch, from any agent of the source region. After a
+ * broken connection, it resumes at the same byte. A block that fails to decrypt is fetched again a
+ * few times. Confined to one thread.
  */
 public final class SegmentDownloader implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentDownloader.class);
@@ -65,7 +67,8 @@ public final class SegmentDownloader implements AutoCloseable {
   private boolean needsAll;
 
   /**
-   * A random seed for choosing the source agent. Reusing it sends all requests to the same agent, which then reads the segment from its bucket only once.
+   * A random seed for choosing the source agent. Reusing it sends all requests to the same agent,
+   * which then reads the segment from its bucket only once.
    */
   private long order = ThreadLocalRandom.current().nextLong();
 
@@ -96,7 +99,10 @@ public final class SegmentDownloader implements AutoCloseable {
     this.needed = List.of();
   }
 
-  /** Returns a second downloader of the same segment, for use by another thread. The two share one byte counter. */
+  /**
+   * Returns a second downloader of the same segment, for use by another thread. The two share one
+   * byte counter.
+   */
   SegmentDownloader another(StopSignal stopAnother) {
     SegmentDownloader another =
         new SegmentDownloader(sources, context, wanted, timer, stopAnother, receivedBytes);
@@ -127,7 +133,8 @@ public final class SegmentDownloader implements AutoCloseable {
   }
 
   /**
-   * Switches to the source agent that computes this snapshot's patches. All sites choose the same agent, so each patch is computed only once.
+   * Switches to the source agent that computes this snapshot's patches. All sites choose the same
+   * agent, so each patch is computed only once.
    */
   void askPatchMaker() {
     disconnect();
@@ -176,7 +183,7 @@ public final class SegmentDownloader implements AutoCloseable {
   }
 
   private int headLength() {
-    return SegmentSealer.headLength(wanted.geometry(), wanted.receipt().segment());
+    return SegmentEncryptor.headLength(wanted.geometry(), wanted.receipt().segment());
   }
 
   int segment() {
@@ -263,7 +270,9 @@ public final class SegmentDownloader implements AutoCloseable {
   }
 
   /**
-   * Returns the failure for corrupt data, after asking the source to verify its stored copy. Only a signed error response proves that the source is damaged, because an attacker could alter the bytes in transit each time.
+   * Returns the failure for corrupt data, after asking the source to verify its stored copy. Only a
+   * signed error response proves that the source is damaged, because an attacker could alter the
+   * bytes in transit each time.
    */
   private FailureException damaged(String part, int block) {
     String what = part + " of " + wanted.name();

@@ -18,7 +18,10 @@ final class ThroughputEstimator {
   private Optional<Long> lastNanos = Optional.empty();
   private Optional<Long> rate = Optional.empty();
 
-  /** Records that {@code count} bytes arrived in the given interval. Overlapping intervals count only once towards the transfer time. */
+  /**
+   * Records that {@code count} bytes arrived in the given interval. Overlapping intervals count
+   * only once towards the transfer time.
+   */
   synchronized void arrived(long count, long fromNanos, long toNanos) {
     long start = lastNanos.filter(last -> last - fromNanos > 0).orElse(fromNanos);
     bytes += count;

@@ -15,7 +15,8 @@ public record WholeBlockFetcher(
     SegmentDownloader own, RemoteSegment segment, SegmentReceiver receiver)
     implements ParallelSegmentFetcher.FetchStrategy {
   /**
-   * Whether the missing blocks should be fetched as a patch. May first download a few blocks whole, to measure the link's speed.
+   * Whether the missing blocks should be fetched as a patch. May first download a few blocks whole,
+   * to measure the link's speed.
    *
    * @throws FailureException if those blocks cannot be fetched or stored, for example with {@code
    *     SOURCE_UNREACHABLE}

@@ -54,7 +54,8 @@ public final class RateLimiter {
   }
 
   /**
-   * Blocks until the rate limit allows more traffic, and then charges {@code bytes} against the limit. Returns whether it had to wait.
+   * Blocks until the rate limit allows more traffic, and then charges {@code bytes} against the
+   * limit. Returns whether it had to wait.
    *
    * @throws FailureException if {@code stop} ends the wait, or with {@code AGENT_STOPPING} after an
    *     interrupt

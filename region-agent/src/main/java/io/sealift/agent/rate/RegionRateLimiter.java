@@ -6,7 +6,9 @@ import io.sealift.model.StopSignal;
 import java.util.Optional;
 
 /**
- * Limits this agent to its share of the region's bandwidth. Downloads acquire their bytes before sending a request, and keep requests small; otherwise each connection would fill its socket buffer at full speed. Thread-safe.
+ * Limits this agent to its share of the region's bandwidth. Downloads acquire their bytes before
+ * sending a request, and keep requests small; otherwise each connection would fill its socket
+ * buffer at full speed. Thread-safe.
  */
 public final class RegionRateLimiter {
   /**

@@ -15,7 +15,10 @@ import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The base class of the agent's HTTP servers. It adds timeouts and limits, which Vert.x lacks by default. Thread-safe. */
+/**
+ * The base class of the agent's HTTP servers. It adds timeouts and limits, which Vert.x lacks by
+ * default. Thread-safe.
+ */
 public abstract class AgentHttpServer {
   // The connection limit for all ports together. It is high, because each peer on a high-latency
   // link opens up to 32 connections.
@@ -68,7 +71,8 @@ public abstract class AgentHttpServer {
   }
 
   /**
-   * Installs the request handler, and enforces the connection limit and the timeout for request headers.
+   * Installs the request handler, and enforces the connection limit and the timeout for request
+   * headers.
    *
    * @param tune prepares each new connection
    */

@@ -52,7 +52,8 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   private static final int MIN_BYTES = 64 << 10;
 
   /**
-   * Body chunks below this size are copied, because retaining them would keep Netty's whole receive buffer in memory.
+   * Body chunks below this size are copied, because retaining them would keep Netty's whole receive
+   * buffer in memory.
    */
   private static final int SMALL_BYTES = MAX_READ_BYTES / 4;
 
@@ -73,7 +74,9 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     this.channel = channel;
   }
 
-  /** Lets the connection's read buffer grow with its traffic. Must be called before the first read. */
+  /**
+   * Lets the connection's read buffer grow with its traffic. Must be called before the first read.
+   */
   static void allowLargeReads(HttpConnection connection) {
     RecvByteBufAllocator reads =
         new AdaptiveRecvByteBufAllocator(

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Streams segment files from a bucket to other agents through a buffer, because {@code sendfile}
- * works only for local files. A slow reader holds one buffer, and no thread. Safe for use
- * by many threads.
+ * works only for local files. A slow reader holds one buffer, and no thread. Safe for use by many
+ * threads.
  */
 final class BufferedSegmentSender {
   private static final Logger LOGGER = LoggerFactory.getLogger(BufferedSegmentSender.class);
@@ -59,7 +59,9 @@ final class BufferedSegmentSender {
   }
 
   /**
-   * Returns the buffer size for sending a range. A single block is buffered whole, because the client times it to measure the link. Other short ranges get small buffers, because clients on high-latency links request many at once.
+   * Returns the buffer size for sending a range. A single block is buffered whole, because the
+   * client times it to measure the link. Other short ranges get small buffers, because clients on
+   * high-latency links request many at once.
    */
   private static int pieceBytes(long rangeBytes) {
     return (int)

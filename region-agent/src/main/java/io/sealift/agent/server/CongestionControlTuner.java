@@ -13,7 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns off BBR congestion control on connections with a short round-trip time, where BBR's pacing timers cost more CPU time than the sending itself. Other connections keep the system's setting. Does nothing without Netty's native transport.
+ * Turns off BBR congestion control on connections with a short round-trip time, where BBR's pacing
+ * timers cost more CPU time than the sending itself. Other connections keep the system's setting.
+ * Does nothing without Netty's native transport.
  */
 public final class CongestionControlTuner {
   /** The round-trip time in microseconds below which BBR is turned off. */

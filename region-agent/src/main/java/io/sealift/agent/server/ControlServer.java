@@ -15,7 +15,7 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyTestRequest;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
@@ -40,11 +40,11 @@ public final class ControlServer extends AgentHttpServer {
   private final UserTransferDispatcher transfers;
   private final Supplier<Endpoint> blockPort;
   private final String certificateSha256;
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
 
   /** Answers the requests of agents, coordinators and hosts. */
   public static final class Handlers {
-    private final GrantHandler grants;
+    private final DataKeyGrantHandler grants;
     private final ManifestHandler manifests;
     private final FingerprintReplyHandler surveys;
     private final KeyTestHandler keyTrials;
@@ -58,7 +58,7 @@ public final class ControlServer extends AgentHttpServer {
         HostApiHandler hosts) {
       this.surveys = new FingerprintReplyHandler(gate, patches);
       this.hosts = hosts;
-      this.grants = new GrantHandler(gate, snapshots);
+      this.grants = new DataKeyGrantHandler(gate, snapshots);
       this.manifests = new ManifestHandler(gate, snapshots);
       this.keyTrials = new KeyTestHandler(gate, kms);
     }

@@ -3,7 +3,7 @@ package io.sealift.agent.server;
 import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.Disk;
@@ -50,7 +50,7 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
   /** Returns the hashes of the disk's segments. The client checks them against the digest. */
   SegmentTransferHandshake.SegmentList segments(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
-    try (OpenedSnapshot opened = snapshot(ticket, trace)) {
+    try (UnlockedSnapshot opened = snapshot(ticket, trace)) {
       return new SegmentTransferHandshake.SegmentList(
           Base64.getEncoder().encodeToString(opened.hashes().encode()));
     }
@@ -60,7 +60,7 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
     return snapshots.on(KeyAuditContext.of(ticket).in(trace)).disk(snapshot(ticket, trace));
   }
 
-  private OpenedSnapshot snapshot(TransferTicket.OfUser ticket, TraceParent trace)
+  private UnlockedSnapshot snapshot(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
     DiskDigest digest = ((TransferTicket.Download) ticket).digest();
     return snapshots

@@ -9,7 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Runs users' transfers on a bounded number of threads, and queues the rest. Each user may occupy only some of the threads, so that a slow client cannot starve other users. Thread-safe.
+ * Runs users' transfers on a bounded number of threads, and queues the rest. Each user may occupy
+ * only some of the threads, so that a slow client cannot starve other users. Thread-safe.
  */
 final class FairTransferExecutor implements AutoCloseable {
   private static final int MAX_WAITING = 64;

@@ -8,7 +8,7 @@ import io.sealift.agent.kms.Kms;
 import io.sealift.agent.site.HostAuthorizer;
 import io.sealift.agent.site.VmDiskPassphraseService;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.agent.transfer.SignedCall;
+import io.sealift.agent.transfer.SignedRequestFields;
 import io.sealift.model.AccessRight;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -197,8 +197,9 @@ public final class HostApiHandler {
       this.trace = trace;
       String header = String.join(",", request.headers().getAll("Authorization"));
       this.proof =
-          header.startsWith(SignedCall.TICKET_SCHEME)
-              ? HostAccessKeyProof.parse(header.substring(SignedCall.TICKET_SCHEME.length()))
+          header.startsWith(SignedRequestFields.TICKET_SCHEME)
+              ? HostAccessKeyProof.parse(
+                  header.substring(SignedRequestFields.TICKET_SCHEME.length()))
               : Optional.empty();
     }
 

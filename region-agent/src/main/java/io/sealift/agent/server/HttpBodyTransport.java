@@ -37,7 +37,10 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
     this.stop = stop;
   }
 
-  /** Creates a transport that reads the request's body and writes the response's body. Must be called before any other thread uses the request. */
+  /**
+   * Creates a transport that reads the request's body and writes the response's body. Must be
+   * called before any other thread uses the request.
+   */
   static HttpBodyTransport bothWays(HttpServerRequest request, StopSignal stop) {
     return new HttpBodyTransport(
         Optional.of(BodyReader.of(request)),
@@ -51,7 +54,7 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
   }
 
   // Queues this write before waiting for the previous one. If the wait fails, the stream thus
-// has no gap before the error message that follows.
+  // has no gap before the error message that follows.
   @Override
   public void write(ByteBuffer frame) throws FailureException {
     CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the server for metrics and health checks, and updates it when its certificate files or this machine's address change. Thread-safe.
+ * Runs the server for metrics and health checks, and updates it when its certificate files or this
+ * machine's address change. Thread-safe.
  */
 public final class ManagementPort implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ManagementPort.class);
@@ -60,7 +61,7 @@ public final class ManagementPort implements AutoCloseable {
     this.shown = certificate.map(ManagementPort::load);
     this.address = first(wanted);
     this.server = servers.apply(shown);
-    this.port = Futures.await(server.listen(address, port), "open the management port");
+    this.port = BlockingFutures.await(server.listen(address, port), "open the management port");
     this.watch =
         certificate.map(
             files -> CertificateMonitor.start(files, shown.orElseThrow(), clock, this::show));
@@ -90,12 +91,13 @@ public final class ManagementPort implements AutoCloseable {
   }
 
   private synchronized void show(TlsCertificate next) {
-    Futures.await(server.updateCertificate(next), "show a new certificate");
+    BlockingFutures.await(server.updateCertificate(next), "show a new certificate");
     shown = Optional.of(next);
   }
 
   /**
-   * Rebinds the server if this machine's address has changed, as can happen when a container reconnects to its network. Does nothing while the machine has no address.
+   * Rebinds the server if this machine's address has changed, as can happen when a container
+   * reconnects to its network. Does nothing while the machine has no address.
    */
   public synchronized void rebindIfMoved() {
     try {
@@ -112,19 +114,19 @@ public final class ManagementPort implements AutoCloseable {
 
   private void move(InetAddress now) {
     ManagementServer next = servers.apply(shown);
-    Futures.await(next.listen(now, port), "move the management port");
+    BlockingFutures.await(next.listen(now, port), "move the management port");
     ManagementServer old = server;
     server = next;
     address = now;
     LOGGER.atInfo().addKeyValue("address", now.getHostAddress()).log("management port moved");
-    Futures.await(old.close(), "close the management port");
+    BlockingFutures.await(old.close(), "close the management port");
   }
 
   @Override
   public void close() {
     watch.ifPresent(CertificateMonitor::close);
     synchronized (this) {
-      Futures.await(server.close(), "close the management port");
+      BlockingFutures.await(server.close(), "close the management port");
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.agent.server;
 
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /** The HTTP server for metrics and health. */
 public final class ManagementServer extends AgentHttpServer {
-  private final Telemetry telemetry;
+  private final RoleMetricsRegistry telemetry;
   private final Supplier<Optional<String>> whyNotReady;
 
   /**
@@ -27,7 +27,7 @@ public final class ManagementServer extends AgentHttpServer {
    */
   public ManagementServer(
       Vertx vertx,
-      Telemetry telemetry,
+      RoleMetricsRegistry telemetry,
       Supplier<Optional<String>> whyNotReady,
       Optional<TlsCertificate> certificate) {
     super(

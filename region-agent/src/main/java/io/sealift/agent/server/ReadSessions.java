@@ -21,7 +21,8 @@ final class ReadSessions {
   private static final Duration IDLE = Duration.ofMinutes(10);
 
   /**
-   * The size of the anti-replay window: how far out of order request numbers may arrive over parallel connections.
+   * The size of the anti-replay window: how far out of order request numbers may arrive over
+   * parallel connections.
    */
   private static final int WINDOW = 256;
 

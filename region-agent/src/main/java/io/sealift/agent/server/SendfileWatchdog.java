@@ -10,14 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects a disk that hangs inside {@code sendfile}. Such reads bypass the store's own hang detection, but they block the event loop, which a slow client never does. Thread-safe.
+ * Detects a disk that hangs inside {@code sendfile}. Such reads bypass the store's own hang
+ * detection, but they block the event loop, which a slow client never does. Thread-safe.
  */
 final class SendfileWatchdog {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SendfileWatchdog.class);
 
   /**
-   * How long an event loop may be blocked before the segment that it is sending is reported as suspect. A false alarm costs only a check of that segment.
+   * How long an event loop may be blocked before the segment that it is sending is reported as
+   * suspect. A false alarm costs only a check of that segment.
    */
   static final int BLOCKED_SECONDS = 20;
 
@@ -38,14 +40,20 @@ final class SendfileWatchdog {
 
   private final Set<ActiveSend> sends = ConcurrentHashMap.newKeySet();
 
-  /** Starts monitoring a segment file that is being sent on {@code loop}. Returns an action that stops the monitoring. */
+  /**
+   * Starts monitoring a segment file that is being sent on {@code loop}. Returns an action that
+   * stops the monitoring.
+   */
   Runnable begin(SnapshotId snapshot, int segment, Context loop) {
     ActiveSend send = new ActiveSend(snapshot, segment, loop);
     sends.add(send);
     return () -> sends.remove(send);
   }
 
-  /** Detects blocked event loops, and reports each segment that they are sending to {@code suspect}, once. Must be called every second. */
+  /**
+   * Detects blocked event loops, and reports each segment that they are sending to {@code suspect},
+   * once. Must be called every second.
+   */
   void watch(ObjIntConsumer<SnapshotId> suspect) {
     for (ActiveSend send : sends) {
       if (send.hasAnswered.getAndSet(false)) {

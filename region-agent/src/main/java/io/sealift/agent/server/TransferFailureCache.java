@@ -6,7 +6,9 @@ import io.sealift.model.SnapshotId;
 import java.util.Optional;
 
 /**
- * Remembers why sending a segment was aborted. A response that has already started cannot carry an error, so the next request for that segment receives it. Each reason is returned only once, so that a repaired segment is served again. Thread-safe.
+ * Remembers why sending a segment was aborted. A response that has already started cannot carry an
+ * error, so the next request for that segment receives it. Each reason is returned only once, so
+ * that a repaired segment is served again. Thread-safe.
  */
 public final class TransferFailureCache {
   private static final int MAX_REASONS = 1000;

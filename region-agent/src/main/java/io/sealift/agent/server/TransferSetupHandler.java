@@ -121,7 +121,10 @@ public final class TransferSetupHandler {
             : gate.untilWithdrawn(request, ticket));
   }
 
-  /** Starts the transfer that this block port request refers to. Returns empty if the client has not registered the transfer at the control port. */
+  /**
+   * Starts the transfer that this block port request refers to. Returns empty if the client has not
+   * registered the transfer at the control port.
+   */
   Optional<AnnouncedTransfer> start(HttpServerRequest request) {
     return announced.start(
         String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)), request.path());

@@ -12,15 +12,15 @@ import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.server.PendingTransferRegistry.AnnouncedTransfer;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
-import io.sealift.agent.snapshot.SealingWriter;
+import io.sealift.agent.snapshot.EncryptingSegmentWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
-import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.patch.PatchBufferPool;
@@ -50,7 +50,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Receives one segment from a user, and stores it encrypted. The upload is reported to the engine before it is acknowledged to the user. Thread-safe.
+ * Receives one segment from a user, and stores it encrypted. The upload is reported to the engine
+ * before it is acknowledged to the user. Thread-safe.
  */
 public final class UploadHandler {
   private static final int MAX_LINKS = 1024;
@@ -60,7 +61,10 @@ public final class UploadHandler {
   private final DeltaBaseProvider bases;
   private final PatchBufferPool pool;
 
-  /** An empty pool that serves only as a mutex, so that one upload at a time uses the shared buffer pool. */
+  /**
+   * An empty pool that serves only as a mutex, so that one upload at a time uses the shared buffer
+   * pool.
+   */
   private final PatchBufferPool turns = new PatchBufferPool(0);
 
   /**
@@ -179,9 +183,9 @@ public final class UploadHandler {
     BlockSet blocks = hashes.blocks();
     AttemptId attempt = upload.context().attempt();
     unreported.take(upload.ticket().account(), blocks.bytes(), upload.ticket().roomBytes());
-    try (AttemptFile file =
+    try (WritableSegmentFile file =
             target.create(blocks.segment(), attempt, upload.channel().whileWorking());
-        SealingWriter writer =
+        EncryptingSegmentWriter writer =
             target.writer(
                 hashes,
                 upload.ticket().compressed(),
@@ -212,7 +216,10 @@ public final class UploadHandler {
     }
   }
 
-  /** Handles a repeated upload, for example after a lost response, by comparing its hashes with those of the file already stored. */
+  /**
+   * Handles a repeated upload, for example after a lost response, by comparing its hashes with
+   * those of the file already stored.
+   */
   private static SegmentReceipt compare(
       Upload upload, UnfinishedSnapshot target, SegmentFileName earlier) throws FailureException {
     SegmentHead head = target.head(earlier);
@@ -225,17 +232,18 @@ public final class UploadHandler {
     return head.receipt(earlier.attempt());
   }
 
-  private void receive(Upload upload, UnfinishedSnapshot target, SealingWriter writer)
+  private void receive(Upload upload, UnfinishedSnapshot target, EncryptingSegmentWriter writer)
       throws FailureException {
     TransferMode transfer = upload.transfer().transfer();
     TransferTicket.Upload ticket = upload.ticket();
     Optional<SnapshotId> base = transfer == TransferMode.FULL ? Optional.empty() : ticket.base();
     KeyAuditContext work = KeyAuditContext.of(ticket).in(upload.context().trace());
     LinkSpeedEstimator link = links.get(ticket.head().jobId());
-    UploadProgress progress = new UploadProgress(upload.context(), upload.channel());
+    UploadProgressReporter progress =
+        new UploadProgressReporter(upload.context(), upload.channel());
     ChannelSegmentSource source = upload.source();
     try (DeltaBase older = bases.on(work).open(base, ticket.geometry());
-        CheckedBlock buffer = new CheckedBlock(ticket.geometry().blockSizeBytes())) {
+        VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(ticket.geometry().blockSizeBytes())) {
       SegmentReceiver receiver =
           new SegmentReceiver(source.hashes(), progress.counting(writer), buffer, progress);
       target.resume(upload.context().attempt(), writer, receiver);

@@ -7,13 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reserves quota for the segments that an account is still uploading to this agent. The engine counts only finished segments, so a user could otherwise exceed the quota with many unfinished ones. Thread-safe.
+ * Reserves quota for the segments that an account is still uploading to this agent. The engine
+ * counts only finished segments, so a user could otherwise exceed the quota with many unfinished
+ * ones. Thread-safe.
  */
 final class UploadQuotaReservations {
   private final Map<AccountId, Long> taken = new HashMap<>();
 
   /**
-   * Reserves quota for a segment upload until {@link #free} is called. Always succeeds if the account has no other upload running, so that an import over its quota is failed by the engine instead of waiting forever.
+   * Reserves quota for a segment upload until {@link #free} is called. Always succeeds if the
+   * account has no other upload running, so that an import over its quota is failed by the engine
+   * instead of waiting forever.
    *
    * @param roomBytes the rest of the quota, if there is one
    * @throws HttpRefusalException if the segment must wait for the account's other uploads

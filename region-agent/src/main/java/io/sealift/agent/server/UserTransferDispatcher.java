@@ -13,8 +13,8 @@ import io.sealift.net.server.ConnectionGuard;
 import io.sealift.protocol.message.BlockBitmap;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.runtime.telemetry.TraceScope;
-import io.sealift.runtime.telemetry.Traces;
 import io.sealift.security.cipher.TransferCipher;
 import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.Vertx;
@@ -48,7 +48,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
   private final TransferSetupHandler announcements;
   private final UploadHandler uploads;
   private final DownloadHandler downloads;
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
   private final FairTransferExecutor transfers;
   private final FairTransferExecutor reads;
 
@@ -203,7 +203,8 @@ public final class UserTransferDispatcher implements AutoCloseable {
   }
 
   /**
-   * Runs {@code work} within the user's limit of concurrent transfers. {@code end} always runs last, even if the request is refused.
+   * Runs {@code work} within the user's limit of concurrent transfers. {@code end} always runs
+   * last, even if the request is refused.
    */
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
@@ -241,7 +242,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
                 });
     if (threads == reads) {
       // Free the slot when the client disconnects, even if a disk read hangs. The store itself
-// limits the number of hung reads.
+      // limits the number of hung reads.
       answers.whenAbandoned(() -> reads.release(user, transfer));
     }
     timer.set(

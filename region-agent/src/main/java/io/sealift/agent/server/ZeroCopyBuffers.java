@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 public final class ZeroCopyBuffers {
   private ZeroCopyBuffers() {}
 
-  /** Wraps the bytes from the buffer's start to its position, without copying. They must not be modified until they have been sent. */
+  /**
+   * Wraps the bytes from the buffer's start to its position, without copying. They must not be
+   * modified until they have been sent.
+   */
   public static Buffer written(ByteBuffer bytes) {
     return BufferInternal.buffer(
         Unpooled.wrappedBuffer(bytes.array(), bytes.arrayOffset(), bytes.position()));

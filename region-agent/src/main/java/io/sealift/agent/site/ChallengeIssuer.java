@@ -11,8 +11,8 @@ import java.util.HexFormat;
 
 /**
  * Issues and verifies stateless challenges for the authentication of hosts. A challenge contains
- * its time and a MAC, so nothing is stored, and unauthenticated clients cannot exhaust memory. Safe for use by many
- * threads.
+ * its time and a MAC, so nothing is stored, and unauthenticated clients cannot exhaust memory. Safe
+ * for use by many threads.
  */
 final class ChallengeIssuer {
 

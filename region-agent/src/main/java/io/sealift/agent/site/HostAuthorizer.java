@@ -14,7 +14,7 @@ import io.sealift.protocol.view.HostApi.Greeting;
 import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.HostApi.OfflineStatus;
 import io.sealift.protocol.view.HostApi.SiteImages;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TextSigner;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,12 +33,14 @@ import java.util.function.BooleanSupplier;
 public final class HostAuthorizer {
 
   /**
-   * While Kafka is unreachable, the site counts as offline after this long without a message from a coordinator. With Kafka reachable, the timeout is longer, because coordinators may send only once a minute.
+   * While Kafka is unreachable, the site counts as offline after this long without a message from a
+   * coordinator. With Kafka reachable, the timeout is longer, because coordinators may send only
+   * once a minute.
    */
   private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
 
   private final RegionId region;
-  private final CoordinatorTime time;
+  private final CoordinatorTimeEstimator time;
   private final InstantSource steady;
   private final ChallengeIssuer challenges;
   private final Set<String> usedKeys = ConcurrentHashMap.newKeySet();
@@ -51,7 +53,7 @@ public final class HostAuthorizer {
   private volatile BooleanSupplier isCutOff = () -> false;
 
   /** {@code steady} must be a monotonic clock. */
-  public HostAuthorizer(RegionId region, CoordinatorTime time, InstantSource steady) {
+  public HostAuthorizer(RegionId region, CoordinatorTimeEstimator time, InstantSource steady) {
     this.region = region;
     this.time = time;
     this.steady = steady;
@@ -175,7 +177,8 @@ public final class HostAuthorizer {
    * Checks that the caller may read the snapshot, and returns the snapshot's expected digest. The
    * check is cheap, so a running transfer can repeat it.
    *
-   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the reason why its image is unreadable, or as {@link #find} does
+   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the
+   *     reason why its image is unreadable, or as {@link #find} does
    */
   public DiskDigest requireReadable(HostAccessKey caller, SnapshotId snapshot) {
     Rights now = require(caller);
@@ -242,7 +245,7 @@ public final class HostAuthorizer {
     return view;
   }
 
-  CoordinatorTime time() {
+  CoordinatorTimeEstimator time() {
     return time;
   }
 

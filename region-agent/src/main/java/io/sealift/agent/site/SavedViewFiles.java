@@ -19,7 +19,7 @@ import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.signature.Hashes;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TextSigner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,15 +47,16 @@ final class SavedViewFiles implements AutoCloseable {
   private static final String PAGE = "page-";
 
   /**
-   * A placeholder account for wrapping the saved view's data key. Any account works, because all may use the region's default key, and the wrapped key does not record the account.
+   * A placeholder account for wrapping the saved view's data key. Any account works, because all
+   * may use the region's default key, and the wrapped key does not record the account.
    */
   private static final AccountId CALLER = new AccountId("agent");
 
   private static final JsonMessageCodec<StateKey> KEYS = JsonMessageCodec.lenient(StateKey.class);
   private static final JsonMessageCodec<ViewMessage> VIEWS =
       JsonMessageCodec.lenient(ViewMessage.class);
-  private static final JsonMessageCodec<CoordinatorTime.Estimate> TIMES =
-      JsonMessageCodec.lenient(CoordinatorTime.Estimate.class);
+  private static final JsonMessageCodec<CoordinatorTimeEstimator.Estimate> TIMES =
+      JsonMessageCodec.lenient(CoordinatorTimeEstimator.Estimate.class);
 
   /** The wrapped data key of the saved state. It is the only file that is not encrypted. */
   record StateKey(KeyRingId ringId, WrappedKey wrappedKey) {}
@@ -112,7 +113,9 @@ final class SavedViewFiles implements AutoCloseable {
   }
 
   /**
-   * Looks in this store for the data key of a view that was saved under another agent id. Reusing it lets hosts keep trusting a machine that has rejoined under a new id, because the agent's signing key is derived from it.
+   * Looks in this store for the data key of a view that was saved under another agent id. Reusing
+   * it lets hosts keep trusting a machine that has rejoined under a new id, because the agent's
+   * signing key is derived from it.
    */
   private static Optional<StateKey> earlierKey(
       Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
@@ -181,11 +184,11 @@ final class SavedViewFiles implements AutoCloseable {
     delete(directory, name -> name.startsWith(PAGE) && !names.contains(name));
   }
 
-  CoordinatorTime.Estimate readTime() throws IOException, MessageFormatException {
+  CoordinatorTimeEstimator.Estimate readTime() throws IOException, MessageFormatException {
     return TIMES.decode(read(TIME));
   }
 
-  void save(CoordinatorTime.Estimate time) throws IOException {
+  void save(CoordinatorTimeEstimator.Estimate time) throws IOException {
     write(TIME, TIMES.encode(time));
   }
 

@@ -81,7 +81,10 @@ final class SiteView {
         .toList();
   }
 
-  /** Returns the snapshot's digest, after checking that the access key may read an image that contains the snapshot. */
+  /**
+   * Returns the snapshot's digest, after checking that the access key may read an image that
+   * contains the snapshot.
+   */
   DiskDigest requireReadable(HostAccessKey key, SnapshotId snapshot) {
     Refusal refusal = Refusal.of(RefusalReason.NO_SUCH_SNAPSHOT, "", snapshot);
     for (Entry image : bySnapshot.getOrDefault(snapshot, List.of())) {

@@ -54,7 +54,7 @@ public final class SiteViewService implements AutoCloseable {
   private final Consumer<ViewApplied> reporter;
   private final EncryptionContext context;
   private final BackgroundScheduler timer = new BackgroundScheduler("site-view");
-  private final ViewListener listener;
+  private final SiteViewListener listener;
   private final AtomicBoolean isDue = new AtomicBoolean(true);
 
   private Optional<SavedViewFiles> files = Optional.empty();
@@ -75,7 +75,7 @@ public final class SiteViewService implements AutoCloseable {
     this.known = known;
     this.reporter = reporter;
     this.context = EncryptionContext.ofState(owner.name().region(), owner.store());
-    this.listener = new ViewListener(access, this::saveSoon);
+    this.listener = new SiteViewListener(access, this::saveSoon);
   }
 
   /**
@@ -146,7 +146,9 @@ public final class SiteViewService implements AutoCloseable {
   }
 
   /**
-   * Whether all hosts are refused because the region has a {@code --max-offline} limit, and the agent has not reached a coordinator yet. The agent must not report itself ready meanwhile, because VMs would fail to start.
+   * Whether all hosts are refused because the region has a {@code --max-offline} limit, and the
+   * agent has not reached a coordinator yet. The agent must not report itself ready meanwhile,
+   * because VMs would fail to start.
    */
   public boolean awaitsCoordinator() {
     return access.awaitsCoordinator();
@@ -166,7 +168,10 @@ public final class SiteViewService implements AutoCloseable {
     return listener;
   }
 
-  /** Schedules a background task that saves the view and reports it to the coordinators. The report also publishes the agent's current address for hosts. */
+  /**
+   * Schedules a background task that saves the view and reports it to the coordinators. The report
+   * also publishes the agent's current address for hosts.
+   */
   public void saveSoon() {
     if (!isDue.getAndSet(true)) {
       try {

@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates and unwraps the passphrases of VM disks. The wrapping key must be enabled in both the site's view and the key ring, because either may be out of date. Thread-safe.
+ * Creates and unwraps the passphrases of VM disks. The wrapping key must be enabled in both the
+ * site's view and the key ring, because either may be out of date. Thread-safe.
  */
 public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
 

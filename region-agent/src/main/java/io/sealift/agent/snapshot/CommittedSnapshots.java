@@ -12,8 +12,8 @@ import io.sealift.agent.store.ReferencedFiles;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
@@ -148,7 +148,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * file is damaged, or is not the one that the manifest names.
    */
   private static StoredSegment segment(
-      OpenedSnapshot opened, SegmentReceipt receipt, StoredFile file) throws StoreException {
+      UnlockedSnapshot opened, SegmentReceipt receipt, StoredFile file) throws StoreException {
     Manifest manifest = opened.manifest();
     SnapshotId snapshot = manifest.snapshotId();
     StoredSegment segment =
@@ -168,7 +168,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
   }
 
   /** Returns an opened snapshot as a readable disk. Closing the disk closes the snapshot. */
-  public StoredDisk disk(OpenedSnapshot opened) {
+  public StoredDisk disk(UnlockedSnapshot opened) {
     SnapshotId snapshot = opened.manifest().snapshotId();
     return disk(opened, (segment, cause) -> readFailed(snapshot, segment, cause));
   }
@@ -178,10 +178,10 @@ public final class CommittedSnapshots implements ReferencedFiles {
    *
    * @param digest the snapshot's expected disk digest, if the caller knows it
    */
-  public OpenedSnapshot openToRead(SnapshotId snapshot, Optional<DiskDigest> digest)
+  public UnlockedSnapshot openToRead(SnapshotId snapshot, Optional<DiskDigest> digest)
       throws StoreException, KmsException {
     try {
-      OpenedSnapshot opened = openCached(snapshot);
+      UnlockedSnapshot opened = openCached(snapshot);
       return digest.isPresent() ? opened.require(digest.get()) : opened;
     } catch (StoreException | KmsException e) {
       readFailed(snapshot, 0, e);
@@ -194,7 +194,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
    *
    * @param failures gets the segment and the cause of a read that has failed
    */
-  public StoredDisk disk(OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures) {
+  public StoredDisk disk(UnlockedSnapshot opened, BiConsumer<Integer, StoreException> failures) {
 
     Manifest manifest = opened.manifest();
     EncryptionContext context = EncryptionContext.of(manifest);
@@ -235,7 +235,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
    */
   public void check(SnapshotId snapshot, int segment, int block) throws FailureException {
     try (StoredDisk disk = disk(openCached(snapshot), (number, cause) -> {});
-        CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
+        VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(disk.geometry().blockSizeBytes())) {
       if (segment < disk.geometry().segmentCount() && disk.dataBlocks(segment).contains(block)) {
         disk.check(segment, block, buffer);
       }
@@ -271,7 +271,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
   public boolean isManifestVerified(SnapshotId snapshot) {
     try {
       UnverifiedManifest manifest = read(snapshot);
-      OpenedSnapshot.of(manifest, keys.uncached()).close();
+      UnlockedSnapshot.of(manifest, keys.uncached()).close();
       return !manifest.hasUnknownFields();
     } catch (StoreException | KmsException e) {
       LOGGER
@@ -291,14 +291,15 @@ public final class CommittedSnapshots implements ReferencedFiles {
    *     NEEDS_UPGRADE} if the manifest is missing, damaged or too new
    * @throws KmsException as {@link KeyWrapper#unwrap} does
    */
-  public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
-    return OpenedSnapshot.of(read(snapshot), keys.uncached());
+  public UnlockedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
+    return UnlockedSnapshot.of(read(snapshot), keys.uncached());
   }
 
   /**
-   * Opens a snapshot, and checks that it matches the journal's record. The manifest's hash is compared first, because an altered manifest may name a key that does not exist.
+   * Opens a snapshot, and checks that it matches the journal's record. The manifest's hash is
+   * compared first, because an altered manifest may name a key that does not exist.
    */
-  public OpenedSnapshot open(SnapshotVerificationRange expected)
+  public UnlockedSnapshot open(SnapshotVerificationRange expected)
       throws StoreException, KmsException {
     SnapshotId snapshot = expected.snapshotId();
     byte[] file = manifestFile(snapshot);
@@ -307,29 +308,30 @@ public final class CommittedSnapshots implements ReferencedFiles {
           FailureCode.SOURCE_CORRUPT,
           "the manifest of snapshot %s was altered".formatted(snapshot));
     }
-    return OpenedSnapshot.of(parse(snapshot, file), keys.uncached()).require(expected.digest());
+    return UnlockedSnapshot.of(parse(snapshot, file), keys.uncached()).require(expected.digest());
   }
 
   /**
-   * Like {@link #open(SnapshotId)}, but may take the verified manifest and the data key from caches. Use it when many requests read the same snapshot.
+   * Like {@link #open(SnapshotId)}, but may take the verified manifest and the data key from
+   * caches. Use it when many requests read the same snapshot.
    */
-  public OpenedSnapshot openCached(SnapshotId snapshot) throws StoreException, KmsException {
+  public UnlockedSnapshot openCached(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<ManifestCache.Entry> known = manifests.verified(snapshot);
     if (known.isPresent()) {
       Manifest manifest = known.get().manifest();
-      return new OpenedSnapshot(
+      return new UnlockedSnapshot(
           manifest,
           known.get().hashes().orElseThrow(),
           keys.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
     }
-    OpenedSnapshot opened = OpenedSnapshot.of(read(snapshot), keys);
+    UnlockedSnapshot opened = UnlockedSnapshot.of(read(snapshot), keys);
     manifests.keepVerified(opened.manifest(), opened.hashes());
     return opened;
   }
 
   /** Returns the snapshot's hashes, if its key may be used. */
   public DiskHashes hashes(SnapshotId snapshot) throws StoreException, KmsException {
-    try (OpenedSnapshot opened = openCached(snapshot)) {
+    try (UnlockedSnapshot opened = openCached(snapshot)) {
       return opened.hashes();
     }
   }
@@ -358,7 +360,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
       return manifest;
     } catch (EnvelopeException e) {
       // Verify the manifest with its data key, to tell a newer release's format from damage.
-      try (OpenedSnapshot opened = openCached(snapshot)) {
+      try (UnlockedSnapshot opened = openCached(snapshot)) {
         return opened.manifest();
       }
     }

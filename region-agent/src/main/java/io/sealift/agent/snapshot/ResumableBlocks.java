@@ -3,8 +3,8 @@ package io.sealift.agent.snapshot;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.PartialSegmentHead;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SegmentSealer;
-import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.envelope.SegmentEncryptor;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.LocalBlockSource;
@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads back the blocks that an interrupted attempt wrote with a {@link SealingWriter}, so that the next attempt need not fetch them again. Confined to one thread.
+ * Reads back the blocks that an interrupted attempt wrote with a {@link EncryptingSegmentWriter},
+ * so that the next attempt need not fetch them again. Confined to one thread.
  */
 final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ResumableBlocks.class);
@@ -36,9 +37,9 @@ final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
       throws IOException {
     this.file = file;
     this.blocks = blocks;
-    this.headLength = SegmentSealer.headLength(blocks.geometry(), blocks.segment());
+    this.headLength = SegmentEncryptor.headLength(blocks.geometry(), blocks.segment());
     byte[] bytes = new byte[headLength];
-    AttemptFile.readFully(file, ByteBuffer.wrap(bytes), 0);
+    WritableSegmentFile.readFully(file, ByteBuffer.wrap(bytes), 0);
     this.head = new PartialSegmentHead(dataKey, content, blocks.segment(), bytes);
     this.sealed = new byte[blocks.geometry().blockSizeBytes()];
   }
@@ -72,13 +73,17 @@ final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
     long placed = headLength + Arrays.stream(numbers, 0, index).mapToLong(head::frameLength).sum();
     boolean isRead =
         open(block, placed, into)
-            || open(block, SealingWriter.waitingPlace(headLength, index, sealed.length), into);
+            || open(
+                block,
+                EncryptingSegmentWriter.waitingPlace(headLength, index, sealed.length),
+                into);
     return isRead ? head.frameLength(block) : 0;
   }
 
   private boolean open(int block, long position, byte[] into) {
     try {
-      AttemptFile.readFully(file, ByteBuffer.wrap(sealed, 0, head.frameLength(block)), position);
+      WritableSegmentFile.readFully(
+          file, ByteBuffer.wrap(sealed, 0, head.frameLength(block)), position);
       return head.open(block, sealed, into);
     } catch (IOException e) {
       LOGGER.atDebug().setCause(e).log("a kept block cannot be read");

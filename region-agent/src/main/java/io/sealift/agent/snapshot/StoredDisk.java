@@ -6,8 +6,8 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import java.util.Arrays;
@@ -15,7 +15,8 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * A disk in this region's store. Reading a block checks its authentication tag; checking it against the digest is left to the receiver.
+ * A disk in this region's store. Reading a block checks its authentication tag; checking it against
+ * the digest is left to the receiver.
  */
 public final class StoredDisk implements Disk {
   /** The segment files of a disk. */
@@ -50,7 +51,10 @@ public final class StoredDisk implements Disk {
   private int currentNumber = -1;
   private int failedNumber = -1;
 
-  /** A reusable buffer for one stored block. A compressed block is decrypted here before it is decompressed. */
+  /**
+   * A reusable buffer for one stored block. A compressed block is decrypted here before it is
+   * decompressed.
+   */
   private byte[] buffer = {};
 
   StoredDisk(SnapshotGeometry geometry, long dataBytes, Segments segments) {
@@ -128,7 +132,7 @@ public final class StoredDisk implements Disk {
    *
    * @throws FailureException with {@code SOURCE_CORRUPT} unless the block matches its hash
    */
-  public void check(int segment, int block, CheckedBlock buffer) throws FailureException {
+  public void check(int segment, int block, VerifiedBlockBuffer buffer) throws FailureException {
     if (!buffer.tryLoad(hashes(segment), block, into -> readFrame(segment, block, into))) {
       throw failed(
           segment,

@@ -3,9 +3,9 @@ package io.sealift.agent.snapshot;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentDecryptor;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.envelope.SegmentOpener;
-import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.envelope.TamperedBlockException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
@@ -23,9 +23,9 @@ public final class StoredSegment implements AutoCloseable {
   private final StoredFile file;
   private final String name;
   private final SegmentHead head;
-  private final SegmentOpener opener;
+  private final SegmentDecryptor opener;
 
-  private StoredSegment(StoredFile file, String name, SegmentHead head, SegmentOpener opener) {
+  private StoredSegment(StoredFile file, String name, SegmentHead head, SegmentDecryptor opener) {
     this.file = file;
     this.name = name;
     this.head = head;
@@ -33,7 +33,8 @@ public final class StoredSegment implements AutoCloseable {
   }
 
   /**
-   * Opens a segment by reading and authenticating its head. Takes ownership of {@code file}, which is closed with the segment, or at once if this method fails.
+   * Opens a segment by reading and authenticating its head. Takes ownership of {@code file}, which
+   * is closed with the segment, or at once if this method fails.
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the head is not authentic
    */
@@ -41,11 +42,11 @@ public final class StoredSegment implements AutoCloseable {
       StoredFile file, DataKey dataKey, SealContext content, SnapshotId snapshot, int segment)
       throws StoreException {
     String name = "segment %d of snapshot %s".formatted(segment, snapshot);
-    byte[] bytes = new byte[SegmentSealer.headLength(content.geometry(), segment)];
+    byte[] bytes = new byte[SegmentEncryptor.headLength(content.geometry(), segment)];
     boolean opened = false;
     try {
       file.read(ByteBuffer.wrap(bytes), 0);
-      SegmentOpener opener = new SegmentOpener(dataKey, content, segment, bytes);
+      SegmentDecryptor opener = new SegmentDecryptor(dataKey, content, segment, bytes);
       SegmentHead head = opener.head();
       if (head.fileLength() != file.lengthBytes()) {
         opener.close();

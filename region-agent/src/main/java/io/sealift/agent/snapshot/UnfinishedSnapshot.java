@@ -4,12 +4,12 @@ import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.envelope.SegmentSealer;
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.transfer.SegmentReceiver;
@@ -54,15 +54,16 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   /**
    * Creates the file of one attempt at a segment, and waits until there is room for it.
    *
-   * @throws FailureException as {@link SegmentStore#create} and {@link AttemptFile#reserve} do
+   * @throws FailureException as {@link SegmentStore#create} and {@link WritableSegmentFile#reserve}
+   *     do
    */
-  public AttemptFile create(int segment, AttemptId attempt, StopSignal stop)
+  public WritableSegmentFile create(int segment, AttemptId attempt, StopSignal stop)
       throws FailureException {
     SnapshotGeometry geometry = content.geometry();
-    AttemptFile file = store.create(id, segment, attempt);
+    WritableSegmentFile file = store.create(id, segment, attempt);
     try {
       file.reserve(
-          SegmentSealer.headLength(geometry, segment) + geometry.segmentLength(segment), stop);
+          SegmentEncryptor.headLength(geometry, segment) + geometry.segmentLength(segment), stop);
       return file;
     } catch (FailureException e) {
       file.close();
@@ -75,16 +76,16 @@ public final class UnfinishedSnapshot implements AutoCloseable {
    *
    * @param received a counter to which the caller adds the bytes received over the network
    */
-  public SealingWriter writer(
+  public EncryptingSegmentWriter writer(
       BlockHashes hashes,
       boolean compresses,
-      AttemptFile file,
+      WritableSegmentFile file,
       StageTimer timer,
       AtomicLong received) {
-    return new SealingWriter(
+    return new EncryptingSegmentWriter(
         hashes,
         compresses,
-        new SegmentSealer(dataKey, content, hashes, Salts.generate()),
+        new SegmentEncryptor(dataKey, content, hashes, Salts.generate()),
         file,
         timer,
         received);
@@ -102,7 +103,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
    * @throws FailureException if the work is stopped or the writer fails, for example with {@code
    *     NO_SPACE}; an unreadable file of an earlier attempt is no failure
    */
-  public void resume(AttemptId own, SealingWriter writer, SegmentReceiver receiver)
+  public void resume(AttemptId own, EncryptingSegmentWriter writer, SegmentReceiver receiver)
       throws FailureException {
     BlockSet blocks = writer.hashes().blocks();
     long ownBytes = writer.received().get();

@@ -54,7 +54,8 @@ public interface SegmentStore {
    * Throws if {@code problem} means that the whole store is unavailable. Returns normally if it
    * concerns only one file.
    *
-   * @throws StoreException if the problem is an outage, or an I/O error on a disk that also rejects writes
+   * @throws StoreException if the problem is an outage, or an I/O error on a disk that also rejects
+   *     writes
    */
   void requireWorking(StoreException problem) throws StoreException;
 
@@ -73,17 +74,22 @@ public interface SegmentStore {
     return Optional.empty();
   }
 
-  /** Returns why the store was readable but not writable at its last health check, if that was the case. Never blocks. */
+  /**
+   * Returns why the store was readable but not writable at its last health check, if that was the
+   * case. Never blocks.
+   */
   default Optional<WriteFailureCause> writeRefusal() {
     return Optional.empty();
   }
 
   /**
    * Detects reads that hang. A store with read timeouts need not implement this. Call it once a
-   * second; it never waits. While a read hangs, further reads of that snapshot's manifest or segments fail fast. The code is {@code SOURCE_CORRUPT} if the store is otherwise healthy, or {@code STALLED} if several reads hang for an unknown reason.
+   * second; it never waits. While a read hangs, further reads of that snapshot's manifest or
+   * segments fail fast. The code is {@code SOURCE_CORRUPT} if the store is otherwise healthy, or
+   * {@code STALLED} if several reads hang for an unknown reason.
    *
-   * @param limit the time after which a hung attempt is aborted, at least 2 s. A read that hangs for half of
-   *     this time counts as damage
+   * @param limit the time after which a hung attempt is aborted, at least 2 s. A read that hangs
+   *     for half of this time counts as damage
    * @param suspect gets the snapshot and segment of such a read, once. Must not block
    */
   default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
@@ -140,7 +146,8 @@ public interface SegmentStore {
    * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was
    *     deleted
    */
-  AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt) throws StoreException;
+  WritableSegmentFile create(SnapshotId snapshot, int segment, AttemptId attempt)
+      throws StoreException;
 
   /**
    * Opens a segment file.
@@ -150,7 +157,8 @@ public interface SegmentStore {
   StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException;
 
   /**
-   * Opens a segment file, with a hint that the caller will start by reading the range {@code first}. The range should lie within the file.
+   * Opens a segment file, with a hint that the caller will start by reading the range {@code
+   * first}. The range should lie within the file.
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
    */

@@ -45,8 +45,9 @@ public final class StoreException extends FailureException {
 
   /**
    * Creates the exception for an I/O error outside the store.
- * @param what the action that failed
- * @param place the location to name in the message if the disk is full or read-only
+   *
+   * @param what the action that failed
+   * @param place the location to name in the message if the disk is full or read-only
    */
   public static StoreException of(String what, String place, IOException cause) {
     Optional<WriteFailureCause> refusal = WriteFailureCause.ofDisk(cause);
@@ -128,8 +129,8 @@ public final class StoreException extends FailureException {
   /**
    * Pauses before the next try.
    *
-   * @throws StoreException this exception if it is not an outage or the retry deadline has passed, or one with
-   *     {@code AGENT_STOPPING} after an interrupt
+   * @throws StoreException this exception if it is not an outage or the retry deadline has passed,
+   *     or one with {@code AGENT_STOPPING} after an interrupt
    */
   public void awaitRetry(RetryLoop retries) throws StoreException {
     if (!code().isOutage() || retries.isOver()) {

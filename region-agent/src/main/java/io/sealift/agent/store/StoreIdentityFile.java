@@ -9,7 +9,7 @@ import io.sealift.model.StoreId;
 import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.UnknownFields;
+import io.sealift.protocol.message.UnknownFieldPreserver;
 import io.sealift.runtime.file.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,8 +70,8 @@ public final class StoreIdentityFile {
   /**
    * Checks that the location does not hold another region's store. Writes nothing.
    *
-   * @throws StoreException with {@code STORE_FAILED} if {@code store.json} names another region, or is
-   *     damaged
+   * @throws StoreException with {@code STORE_FAILED} if {@code store.json} names another region, or
+   *     is damaged
    */
   public static void requireEmptyOrOf(StoreLocation location, RegionId region)
       throws StoreException {
@@ -95,7 +95,9 @@ public final class StoreIdentityFile {
   }
 
   /**
-   * Checks that the store has the current data format, and writes nothing. If {@code store.json} is missing, the format is read from a manifest. Otherwise an old store would be relabelled as current, and its snapshots would look damaged.
+   * Checks that the store has the current data format, and writes nothing. If {@code store.json} is
+   * missing, the format is read from a manifest. Otherwise an old store would be relabelled as
+   * current, and its snapshots would look damaged.
    *
    * @throws StoreException with {@code STORE_FAILED} if this release cannot use the store's format
    */
@@ -129,7 +131,7 @@ public final class StoreIdentityFile {
     try {
       JsonNode format = StrictJson.mapper().readTree(file.get()).path("format");
       // A missing format number passes this check. The parser below then reports store.json
-// as damaged.
+      // as damaged.
       DataFormat.require(
           "the store " + location,
           format.isInt() ? format.intValue() : DataFormat.CURRENT,
@@ -163,7 +165,7 @@ public final class StoreIdentityFile {
       Content changed =
           new Content(content.format(), content.region(), accepted.storeId(), accepted.clusterId());
       try {
-        location.replaceMarker(UnknownFields.keep(file, changed));
+        location.replaceMarker(UnknownFieldPreserver.keep(file, changed));
       } catch (IOException e) {
         throw StoreException.of("write store.json", e);
       }

@@ -47,7 +47,8 @@ public interface StoreLocation extends AutoCloseable {
   boolean isEmpty() throws StoreException;
 
   /**
-   * Returns the storage for files that agents share, or empty unless the store is a bucket with working conditional writes. The first call tests conditional writes.
+   * Returns the storage for files that agents share, or empty unless the store is a bucket with
+   * working conditional writes. The first call tests conditional writes.
    *
    * @throws StoreException with {@code STORE_UNAVAILABLE} if an outage prevents the test
    */
@@ -73,7 +74,8 @@ public interface StoreLocation extends AutoCloseable {
   Optional<byte[]> read(String name, int maxBytes) throws StoreException;
 
   /**
-   * Returns the manifest file name of every snapshot, whether or not that manifest exists yet. Creates nothing.
+   * Returns the manifest file name of every snapshot, whether or not that manifest exists yet.
+   * Creates nothing.
    *
    * @throws StoreException if the store cannot be listed: with {@code STORE_UNAVAILABLE} for a
    *     bucket, and usually {@code STORE_FAILED} for a directory

@@ -46,12 +46,14 @@ public final class TransferCache {
   private static final long WRITER_BYTES = 128L << 20;
 
   /**
-   * The maximum number of partial segment files in the cache. It is needed because the files of interrupted uploads count against no quota.
+   * The maximum number of partial segment files in the cache. It is needed because the files of
+   * interrupted uploads count against no quota.
    */
   private static final int MAX_PARTS = 64;
 
   /**
-   * The age at which possibly orphaned files are deleted. This applies to partial segments, half-written patches, and patches made for a single site.
+   * The age at which possibly orphaned files are deleted. This applies to partial segments,
+   * half-written patches, and patches made for a single site.
    */
   private static final Duration UNFINISHED_AGE = Duration.ofDays(7);
 
@@ -95,7 +97,10 @@ public final class TransferCache {
     return directory;
   }
 
-  /** Returns the cache path for a new attempt's partial file. The file is kept until the segment is reported as complete. */
+  /**
+   * Returns the cache path for a new attempt's partial file. The file is kept until the segment is
+   * reported as complete.
+   */
   public Path newPart(SnapshotId snapshot, SegmentFileName file) throws IOException {
     // Evict empty partial files first. Each attempt during an outage leaves one, and they must not
     // push out files that hold blocks.
@@ -107,7 +112,9 @@ public final class TransferCache {
     return directory().resolve(partsOf(snapshot, file.segment()) + file.attempt());
   }
 
-  /** Returns the partial files that other attempts have written for the same segment as {@code own}. */
+  /**
+   * Returns the partial files that other attempts have written for the same segment as {@code own}.
+   */
   public List<Path> otherParts(SnapshotId snapshot, SegmentFileName own) {
     String prefix = partsOf(snapshot, own.segment());
     return entries(prefix).stream()
@@ -152,7 +159,8 @@ public final class TransferCache {
   }
 
   /**
-   * Evicts the least recently used patches until {@code bytes} more fit within the size limit. Returns false if they cannot fit.
+   * Evicts the least recently used patches until {@code bytes} more fit within the size limit.
+   * Returns false if they cannot fit.
    */
   public boolean makeRoom(long bytes) {
     List<Entry> all = patches();
@@ -189,7 +197,9 @@ public final class TransferCache {
   }
 
   /**
-   * Temporarily lets writers use {@code bytes} of the disk's reserved space. Resuming an attempt needs this extra room, because it copies blocks out of the interrupted attempt's file. Returns an action that ends the loan, or empty if the reserve is too small.
+   * Temporarily lets writers use {@code bytes} of the disk's reserved space. Resuming an attempt
+   * needs this extra room, because it copies blocks out of the interrupted attempt's file. Returns
+   * an action that ends the loan, or empty if the reserve is too small.
    */
   public Optional<Runnable> borrowReserve(long bytes) throws IOException {
     if (disk.allFreeBytes() < doubled.get() + bytes) {
@@ -215,7 +225,10 @@ public final class TransferCache {
         .forEach(file -> delete(file.path()));
   }
 
-  /** Deletes the cached files of snapshots that no longer exist, and evicts files if the cache exceeds its size limit. */
+  /**
+   * Deletes the cached files of snapshots that no longer exist, and evicts files if the cache
+   * exceeds its size limit.
+   */
   public void sweep(SegmentStore store, Instant now) {
     try {
       // List the cache before the snapshots, or a new snapshot's file could be mistaken for a

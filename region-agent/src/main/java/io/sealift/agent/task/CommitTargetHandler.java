@@ -6,7 +6,7 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
-import io.sealift.agent.envelope.SealedField;
+import io.sealift.agent.envelope.SealedManifestField;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.UnverifiedManifest;
 import io.sealift.agent.snapshot.CommittedSnapshots;
@@ -21,7 +21,7 @@ import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.ReportMessage.TargetCommitted;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SnapshotCommit;
+import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.TaskMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +40,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
   public TargetCommitted run(AttemptContext context, TaskMessage.CommitTarget task)
       throws FailureException {
     List<byte[]> manifests = new ArrayList<>();
-    for (SnapshotCommit commit : task.snapshots()) {
+    for (SnapshotToCommit commit : task.snapshots()) {
       manifests.add(manifest(context, commit));
     }
     List<CommittedSnapshot> committed = new ArrayList<>();
@@ -51,7 +51,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
     return new TargetCommitted(context.head(), context.attempt(), context.agentId(), committed);
   }
 
-  private byte[] manifest(AttemptContext context, SnapshotCommit commit) throws FailureException {
+  private byte[] manifest(AttemptContext context, SnapshotToCommit commit) throws FailureException {
     SnapshotId snapshot = commit.plan().snapshotId();
     try (UnfinishedSnapshot opened = unfinished.open(commit.prepared(), commit.plan().geometry())) {
       DataKey dataKey = opened.dataKey();
@@ -73,8 +73,8 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
               opened.content(),
               commit.prepared().wrappedKey(),
               receipts,
-              SealedField.of(hashes, dataKey, snapshot, Salts.generate()),
-              SealedField.of(commit.catalog(), dataKey, snapshot, Salts.generate())),
+              SealedManifestField.of(hashes, dataKey, snapshot, Salts.generate()),
+              SealedManifestField.of(commit.catalog(), dataKey, snapshot, Salts.generate())),
           dataKey);
     }
   }
@@ -97,7 +97,8 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
     }
   }
 
-  private CommittedSnapshot commit(SnapshotCommit commit, byte[] manifest) throws FailureException {
+  private CommittedSnapshot commit(SnapshotToCommit commit, byte[] manifest)
+      throws FailureException {
     SnapshotId snapshot = commit.plan().snapshotId();
     byte[] inEffect = unfinished.store().commit(snapshot, manifest);
     Set<SegmentFileName> named = new HashSet<>(commit.segments());

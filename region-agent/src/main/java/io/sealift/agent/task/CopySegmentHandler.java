@@ -7,23 +7,23 @@ import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Manifest;
-import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.envelope.PatchCipher;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.grant.SourceManifestCache;
+import io.sealift.agent.patch.HubPatchCacheWriter;
 import io.sealift.agent.patch.PatchWriter;
-import io.sealift.agent.patch.RelayedPatch;
 import io.sealift.agent.pull.PatchDownload;
 import io.sealift.agent.pull.RemoteSegment;
 import io.sealift.agent.pull.SegmentDownloader;
 import io.sealift.agent.pull.SourceRegionClients;
 import io.sealift.agent.pull.WholeBlockFetcher;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
+import io.sealift.agent.snapshot.EncryptingSegmentWriter;
 import io.sealift.agent.snapshot.PatchKind;
-import io.sealift.agent.snapshot.SealingWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
@@ -70,7 +70,7 @@ public record CopySegmentHandler(
       TaskMessage.CopySegment task,
       Source source,
       UnfinishedSnapshot target,
-      AttemptFile file,
+      WritableSegmentFile file,
       StageTimer timer) {}
 
   @Override
@@ -123,7 +123,7 @@ public record CopySegmentHandler(
       throws FailureException {
     SnapshotGeometry geometry = task.snapshot().geometry();
     try (UnfinishedSnapshot target = unfinished.open(task.prepared(), geometry);
-        AttemptFile file = target.create(task.segment(), context.attempt(), context);
+        WritableSegmentFile file = target.create(task.segment(), context.attempt(), context);
         SegmentDownloader pull = new SegmentDownloader(sources, context, wanted, timer)) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
       SegmentReceipt receipt =
@@ -154,7 +154,7 @@ public record CopySegmentHandler(
     TaskMessage.CopySegment task = work.task();
     SnapshotGeometry geometry = task.snapshot().geometry();
     // Skip the CPU slot on a high-latency link, where attempts mostly wait for the network.
-// Also skip it for patches, whose concurrency the buffer pool already limits.
+    // Also skip it for patches, whose concurrency the buffer pool already limits.
     boolean hasTurn =
         !sources.links().hasHighLatency(work.source().snapshot().region())
             && !(task.base().isPresent() && task.patch().isPresent() && pull.prefersPatch());
@@ -195,10 +195,10 @@ public record CopySegmentHandler(
     try (RemoteSegment segment =
             new RemoteSegment(source.dataKey(), content, source.hashes(), loan, work.timer());
         PatchDownload patch = new PatchDownload(sources.control(), context, pull, segment, base);
-        RelayedPatch hub = new RelayedPatch(passedOn(work))) {
+        HubPatchCacheWriter hub = new HubPatchCacheWriter(passedOn(work))) {
       Optional<BlockHashes> hashes =
           known.isEmpty() && pull.prefersPatch() ? patch.hashes() : known;
-      try (SealingWriter writer =
+      try (EncryptingSegmentWriter writer =
           work.target()
               .writer(
                   hashes.isPresent() ? hashes.get() : segment.head(pull).hashes(),
@@ -236,7 +236,7 @@ public record CopySegmentHandler(
    * For a hub, returns the factory that stores the received patch under the hub's own snapshot ids
    * and key.
    */
-  private Optional<RelayedPatch.WriterFactory> passedOn(CopyAttempt work) {
+  private Optional<HubPatchCacheWriter.WriterFactory> passedOn(CopyAttempt work) {
     TaskMessage.CopySegment task = work.task();
     TransferCache spare = unfinished.store().cache();
     return task.patch()
@@ -248,7 +248,7 @@ public record CopySegmentHandler(
                     new PatchWriter(
                         spare,
                         spare.patch(task.snapshot().snapshotId(), task.segment(), base.value()),
-                        new PatchKey.KeyMaterial(
+                        new PatchCipher.KeyMaterial(
                             work.target().dataKey(),
                             work.target().content(),
                             bases.secret(base, PatchKind.SHARED)),

@@ -6,7 +6,7 @@ import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.kms.KeyCatalog;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
@@ -87,7 +87,7 @@ public record ReadManifestsHandler(
                     new StoreException(
                         FailureCode.SOURCE_GONE,
                         "it has no manifest: its copy or import was not finished"));
-    try (OpenedSnapshot opened = committed.open(snapshot)) {
+    try (UnlockedSnapshot opened = committed.open(snapshot)) {
       Manifest manifest = opened.manifest();
       @Nullable KeyDescription key = keys.get(manifest.wrappedKey().keyId());
       if (key == null) {
@@ -121,7 +121,10 @@ public record ReadManifestsHandler(
         : new KeyReference(key.description());
   }
 
-  /** Checks that the manifest's segment files exist and have the expected lengths, without reading their content. Returns the problem, if any. */
+  /**
+   * Checks that the manifest's segment files exist and have the expected lengths, without reading
+   * their content. Returns the problem, if any.
+   */
   private Optional<String> damage(AttemptContext context, Manifest manifest)
       throws FailureException {
     try {

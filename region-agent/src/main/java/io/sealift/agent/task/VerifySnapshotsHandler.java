@@ -6,18 +6,18 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.rate.RateLimiter;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.StoredDisk;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationProblem;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
@@ -35,7 +35,7 @@ public final class VerifySnapshotsHandler {
   private final AttemptContext context;
   private final TaskMessage.VerifySnapshots task;
   private final RateLimiter rate;
-  private final List<SnapshotProblem> problems = new ArrayList<>();
+  private final List<SnapshotVerificationProblem> problems = new ArrayList<>();
   private long blocks;
   private long plainBytes;
 
@@ -80,7 +80,7 @@ public final class VerifySnapshotsHandler {
 
   private void snapshot(SnapshotVerificationRange check) throws FailureException {
     SnapshotId id = check.snapshotId();
-    try (OpenedSnapshot opened = twice(() -> snapshots.open(check));
+    try (UnlockedSnapshot opened = twice(() -> snapshots.open(check));
         StoredDisk disk = snapshots.disk(opened, (segment, cause) -> {})) {
       for (SegmentReceipt receipt : opened.manifest().segments()) {
         if (check.covers(receipt.segment())) {
@@ -100,7 +100,7 @@ public final class VerifySnapshotsHandler {
   private void segment(SnapshotId id, StoredDisk disk, int segment) throws FailureException {
     try {
       BlockSet data = twice(() -> disk.dataBlocks(segment));
-      try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
+      try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(disk.geometry().blockSizeBytes())) {
         for (int block : data.numbers()) {
           context.check();
           rate.acquire(data.length(block), context);
@@ -159,7 +159,7 @@ public final class VerifySnapshotsHandler {
     long known = problems.stream().filter(problem -> problem.snapshotId().equals(id)).count();
     if (known < room) {
       problems.add(
-          new SnapshotProblem(
+          new SnapshotVerificationProblem(
               id,
               isDamage,
               new UntrustedText(known == 0 || known < room - 1 ? reason : "and more")));

@@ -33,7 +33,7 @@ public record AgentAuthenticator(
    * @throws TicketRefusedException if the signature is missing, expired or wrong, or its agent is
    *     not registered in this region
    */
-  public AgentRegistered authenticate(String header, SignedCall call, RegionId region)
+  public AgentRegistered authenticate(String header, SignedRequestFields call, RegionId region)
       throws TicketRefusedException {
     Matcher matcher = FORM.matcher(header);
     if (!matcher.matches()) {

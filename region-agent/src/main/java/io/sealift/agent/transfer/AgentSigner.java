@@ -8,8 +8,8 @@ import java.util.Base64;
 
 /**
  * Signs an agent's calls with a key pair that exists only while its process runs. A signature is
- * valid for a minute. Signer and verifier measure this time by the clock of the coordinator that issued the
- * ticket. Safe for use by many threads.
+ * valid for a minute. Signer and verifier measure this time by the clock of the coordinator that
+ * issued the ticket. Safe for use by many threads.
  */
 public final class AgentSigner {
   private static final long VALID_SECONDS = 60;
@@ -27,8 +27,8 @@ public final class AgentSigner {
     return Ed25519.encode(keyPair.getPublic());
   }
 
-  /** Returns the value of the {@link SignedCall#HEADER} header for one call. */
-  public String header(SignedCall call) {
+  /** Returns the value of the {@link SignedRequestFields#HEADER} header for one call. */
+  public String header(SignedRequestFields call) {
     long expires = tickets.timeOf(call.ticket()).getEpochSecond() + VALID_SECONDS;
     return "%s.%d.%s".formatted(agentId, expires, sign(call.signedBy(agentId, expires)));
   }

@@ -15,7 +15,7 @@ import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -69,7 +69,8 @@ public final class BlockClient implements AutoCloseable {
   private final Map<Endpoint, Deque<BlockConnection>> idle = new HashMap<>();
 
   /**
-   * Caches which address to dial for an agent that has several: the address at which its certificate was verified. A failed pull removes the entry.
+   * Caches which address to dial for an agent that has several: the address at which its
+   * certificate was verified. A failed pull removes the entry.
    */
   private final Cache<AgentRegistered, Dialer> proved =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
@@ -93,7 +94,7 @@ public final class BlockClient implements AutoCloseable {
    */
   public SegmentResponseBody pull(AgentRegistered source, RangeRequest pull, StopSignal stop)
       throws FailureException {
-    SignedCall request = new SignedCall("GET", pull.path(), pull.ticket());
+    SignedRequestFields request = new SignedRequestFields("GET", pull.path(), pull.ticket());
     BlockPortRequest call = new BlockPortRequest(source, request, signer.header(request));
     List<ByteRange> ranges = pull.ranges();
     try {
@@ -143,7 +144,7 @@ public final class BlockClient implements AutoCloseable {
       throws IOException, E {
     AgentDialers ports = AgentDialers.of(agent);
     SSLSocketFactory trust =
-        LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+        LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
     try (DialedConnection control =
         ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
       // Shut TLS down cleanly, so that the agent logs no failure.

@@ -12,11 +12,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A signed request to an agent's block port. An error response is trusted only if that agent has signed it for this request, because the port has no TLS, and a forged error could fail a copy permanently.
+ * A signed request to an agent's block port. An error response is trusted only if that agent has
+ * signed it for this request, because the port has no TLS, and a forged error could fail a copy
+ * permanently.
  *
- * @param signature the value of {@link SignedCall#HEADER}
+ * @param signature the value of {@link SignedRequestFields#HEADER}
  */
-record BlockPortRequest(AgentRegistered source, SignedCall call, String signature) {
+record BlockPortRequest(AgentRegistered source, SignedRequestFields call, String signature) {
   /**
    * Returns the HTTP request line and headers, with {@code range} as the value of the {@code Range}
    * header.
@@ -27,8 +29,8 @@ record BlockPortRequest(AgentRegistered source, SignedCall call, String signatur
         call.path(),
         source.blockEndpoint(),
         "Authorization",
-        SignedCall.TICKET_SCHEME + call.ticket(),
-        SignedCall.HEADER,
+        SignedRequestFields.TICKET_SCHEME + call.ticket(),
+        SignedRequestFields.HEADER,
         signature,
         "Range",
         range);
@@ -57,14 +59,15 @@ record BlockPortRequest(AgentRegistered source, SignedCall call, String signatur
   private FailureException refused(
       BlockConnection connection, ResponseHead response, String range, StopSignal stop)
       throws FailureException {
-    long length = Math.max(0, Math.min(SignedCall.MAX_REASON_CHARS, response.contentLength()));
+    long length =
+        Math.max(0, Math.min(SignedRequestFields.MAX_REASON_CHARS, response.contentLength()));
     ByteBuffer body = ByteBuffer.allocate((int) length);
     connection.readFully(body, stop);
-    String reason = SignedCall.reason(new String(body.array(), StandardCharsets.US_ASCII));
+    String reason = SignedRequestFields.reason(new String(body.array(), StandardCharsets.US_ASCII));
     if (!AgentAuthenticator.verifies(
         source,
         call.refusal(signature, range, response.status(), reason),
-        response.field(SignedCall.REFUSAL_HEADER))) {
+        response.field(SignedRequestFields.REFUSAL_HEADER))) {
       return connection.failure("the answer is not signed by agent " + source.agentId());
     }
     String message = "cannot pull from %s: %s".formatted(connection.endpoint(), reason);

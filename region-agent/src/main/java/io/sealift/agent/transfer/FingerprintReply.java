@@ -8,7 +8,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * A site's message to the source region in a {@link FingerprintExchange}. The source responds with its next question, which is a request for more fingerprints.
+ * A site's message to the source region in a {@link FingerprintExchange}. The source responds with
+ * its next question, which is a request for more fingerprints.
  *
  * <pre>
  * reply = secret (32) ‖ SHA-256 of the question ‖ answer

@@ -60,8 +60,8 @@ public final class SegmentResponseBody implements AutoCloseable {
   /**
    * Fills the buffer from the current byte range of the response.
    *
-   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the range has too few bytes left, or
-   *     if no byte arrives in time.
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the range has too few bytes left,
+   *     or if no byte arrives in time.
    */
   public void readFully(ByteBuffer target) throws FailureException {
     if (position == ranges.get(range).end() && range + 1 < ranges.size()) {

@@ -104,7 +104,10 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
     throw last;
   }
 
-  /** Records a failed call, so that other agents are tried first until this agent is heard from again. */
+  /**
+   * Records a failed call, so that other agents are tried first until this agent is heard from
+   * again.
+   */
   public void failed(QualifiedAgentId agent, FailureException problem) {
     if (problem.code() == FailureCode.SOURCE_UNREACHABLE) {
       agents.silentSince(agent, clock.instant().minus(LIVE));
@@ -117,7 +120,8 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
   }
 
   /**
-   * Whether the agent has the lowest id among its region's live agents with a readable store. That agent does the work that must run only once per region.
+   * Whether the agent has the lowest id among its region's live agents with a readable store. That
+   * agent does the work that must run only once per region.
    */
   public boolean hasLowestId(QualifiedAgentId agent) {
     return live(agent.region()).stream()
@@ -126,7 +130,9 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
   }
 
   /**
-   * Lists a region's agents in the order in which to try them. Live agents come first, shuffled to spread the load. Agents that recently went silent or failed come last, because an agent that has lost Kafka may still serve blocks.
+   * Lists a region's agents in the order in which to try them. Live agents come first, shuffled to
+   * spread the load. Agents that recently went silent or failed come last, because an agent that
+   * has lost Kafka may still serve blocks.
    */
   public List<AgentRegistered> candidates(RegionId region) {
     return candidates(region, ThreadLocalRandom.current().nextLong());

@@ -109,10 +109,11 @@ public record TicketAuthorizer(
    */
   public AgentRegistered caller(HttpServerRequest request, RegionId target)
       throws HttpRefusalException {
-    SignedCall call =
-        new SignedCall(request.method().name(), String.valueOf(request.path()), text(request));
+    SignedRequestFields call =
+        new SignedRequestFields(
+            request.method().name(), String.valueOf(request.path()), text(request));
     try {
-      return agents.authenticate(header(request, SignedCall.HEADER), call, target);
+      return agents.authenticate(header(request, SignedRequestFields.HEADER), call, target);
     } catch (TicketRefusedException e) {
       throw new HttpRefusalException(401, String.valueOf(e.getMessage()));
     }
@@ -122,20 +123,21 @@ public record TicketAuthorizer(
   public void refuse(HttpServerRequest request, HttpRefusalException refused) {
     UnaryOperator<String> all = name -> String.join(",", request.headers().getAll(name));
     String authorization = all.apply("Authorization");
-    SignedCall call =
-        new SignedCall(
+    SignedRequestFields call =
+        new SignedRequestFields(
             request.method().name(),
             request.uri(),
-            authorization.startsWith(SignedCall.TICKET_SCHEME)
-                ? authorization.substring(SignedCall.TICKET_SCHEME.length())
+            authorization.startsWith(SignedRequestFields.TICKET_SCHEME)
+                ? authorization.substring(SignedRequestFields.TICKET_SCHEME.length())
                 : "");
-    String reason = SignedCall.reason(refused.line());
+    String reason = SignedRequestFields.reason(refused.line());
     byte[] text =
-        call.refusal(all.apply(SignedCall.HEADER), all.apply("Range"), refused.status(), reason);
+        call.refusal(
+            all.apply(SignedRequestFields.HEADER), all.apply("Range"), refused.status(), reason);
     request
         .response()
         .setStatusCode(refused.status())
-        .putHeader(SignedCall.REFUSAL_HEADER, signer.sign(text))
+        .putHeader(SignedRequestFields.REFUSAL_HEADER, signer.sign(text))
         .end(reason + "\n");
   }
 
@@ -146,10 +148,10 @@ public record TicketAuthorizer(
    */
   public String text(HttpServerRequest request) throws HttpRefusalException {
     String authorization = header(request, "Authorization");
-    if (!authorization.startsWith(SignedCall.TICKET_SCHEME)) {
+    if (!authorization.startsWith(SignedRequestFields.TICKET_SCHEME)) {
       throw new HttpRefusalException(401, "ticket is missing");
     }
-    return authorization.substring(SignedCall.TICKET_SCHEME.length());
+    return authorization.substring(SignedRequestFields.TICKET_SCHEME.length());
   }
 
   /**

@@ -1,4 +1,7 @@
-/** Signed HTTP requests between agents, including downloads of encrypted segments. Does not handle data keys. */
+/**
+ * Signed HTTP requests between agents, including downloads of encrypted segments. Does not handle
+ * data keys.
+ */
 @NullMarked
 package io.sealift.agent.transfer;
 

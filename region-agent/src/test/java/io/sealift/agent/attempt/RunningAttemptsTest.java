@@ -16,7 +16,7 @@ import io.sealift.model.TaskId;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.runtime.schedule.MonotonicClock;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TicketVerifier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ class RunningAttemptsTest {
             new TicketVerifier(new MonotonicClock()),
             reporter,
             () -> false),
-        new Traces().begin(),
+        new TraceParentFactory().begin(),
         new TaskHeader(TASK, 1, JOB, SOUTH),
         new AttemptId("a-" + number),
         StopPolicy.NEVER);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
@@ -48,7 +48,7 @@ class SiteBackupServiceTest {
   void aSiteThatHasJoined() throws Exception {
     Clock clock = Clock.systemUTC();
     KeyDirectiveTracker known = new KeyDirectiveTracker(SOUTH);
-    ring = new RegionKeyRing(KeyRingLocation.in(home), known, clock, clock, new SecureRandom());
+    ring = new RegionKeyRing(KeyRingLocator.in(home), known, clock, clock, new SecureRandom());
     ring.create(new RandomIdSource());
     known.apply(
         new DirectiveMessage.KeyRingAccepted(
@@ -110,7 +110,7 @@ class SiteBackupServiceTest {
     assertThat(
             KeyRingBackupCopy.of(
                     StrictJson.read(content, BackupContents.class).files(),
-                    KeyRingLocation.in(home.resolve("new")))
+                    KeyRingLocator.in(home.resolve("new")))
                 .keys())
         .isEqualTo(KeyRingBackupCopy.read(ring.location()).keys());
   }

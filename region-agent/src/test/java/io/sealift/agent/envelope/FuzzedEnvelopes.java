@@ -42,8 +42,8 @@ public final class FuzzedEnvelopes {
 
   /** Opens a segment's file, and all its blocks. */
   public static SegmentHead segment(byte[] file) throws EnvelopeException, TamperedBlockException {
-    try (SegmentOpener opener =
-        new SegmentOpener(KEY, GOLDEN, 0, Arrays.copyOf(file, HEAD_BYTES))) {
+    try (SegmentDecryptor opener =
+        new SegmentDecryptor(KEY, GOLDEN, 0, Arrays.copyOf(file, HEAD_BYTES))) {
       SegmentHead head = opener.head();
       byte[] whole = Arrays.copyOf(file, (int) head.fileLength());
       for (int block : head.hashes().blocks().numbers()) {
@@ -74,14 +74,14 @@ public final class FuzzedEnvelopes {
     BlockSet blocks = new BlockSet(SHAPE, 0, BitSet.valueOf(new byte[] {5}));
     byte[] hashes = new byte[2 * BlockHash.LENGTH];
     Arrays.fill(hashes, (byte) 1);
-    PatchHead.WindowLocation unit =
-        PatchHead.WindowLocation.at(PatchHead.length(SHAPE, 0), blocks, 100);
-    return new PatchHead(new BlockHashes(blocks, hashes), List.of(unit)).table();
+    PatchTable.WindowLocation unit =
+        PatchTable.WindowLocation.at(PatchTable.length(SHAPE, 0), blocks, 100);
+    return new PatchTable(new BlockHashes(blocks, hashes), List.of(unit)).table();
   }
 
-  public static PatchHead patchTable(byte[] input) throws EnvelopeException {
+  public static PatchTable patchTable(byte[] input) throws EnvelopeException {
     byte[] table = Arrays.copyOf(input, validPatchTable().length);
-    PatchHead head = PatchHead.of(SHAPE, 0, table);
+    PatchTable head = PatchTable.of(SHAPE, 0, table);
     assertThat(head.table()).isEqualTo(table);
     assertThat(head.units()).allMatch(unit -> unit.unitBytes() <= unit.blocks().bytes());
     return head;

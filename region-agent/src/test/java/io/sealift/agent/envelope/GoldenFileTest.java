@@ -61,8 +61,8 @@ class GoldenFileTest {
   @ParameterizedTest
   @EnumSource(AeadEngine.class)
   void theGoldenSegmentIsWrittenByteForByte(AeadEngine engine) throws IOException {
-    try (SegmentSealer sealer =
-        new SegmentSealer(key, GOLDEN, disk.hashes(0), counting(32, 32), engine)) {
+    try (SegmentEncryptor sealer =
+        new SegmentEncryptor(key, GOLDEN, disk.hashes(0), counting(32, 32), engine)) {
       SealedFile file =
           SealedSegments.seal(sealer, new TreeMap<>(Map.of(0, FRAME, 2, disk.block(0, 2))));
 
@@ -75,7 +75,7 @@ class GoldenFileTest {
     byte[] file = goldenSegment();
 
     byte[] opened = new byte[100];
-    try (SegmentOpener opener = new SegmentOpener(key, GOLDEN, 0, Arrays.copyOf(file, 300))) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(file, 300))) {
       opener.open(2, SealedSegments.frame(opener.head(), 2, file), opened);
     }
 
@@ -135,8 +135,8 @@ class GoldenFileTest {
 
   private Manifest goldenManifest() throws IOException, EnvelopeException {
     SegmentHead head;
-    try (SegmentOpener opener =
-        new SegmentOpener(key, GOLDEN, 0, Arrays.copyOf(goldenSegment(), 300))) {
+    try (SegmentDecryptor opener =
+        new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(goldenSegment(), 300))) {
       head = opener.head();
     }
     return new Manifest(
@@ -145,8 +145,8 @@ class GoldenFileTest {
         GOLDEN,
         new WrappedKey(new KeyId("key-golden"), 1, "AAAA"),
         List.of(head.receipt(new AttemptId("a-golden"))),
-        SealedField.of(disk.hashes(), key, new SnapshotId("s-golden"), counting(96, 32)),
-        SealedField.of(
+        SealedManifestField.of(disk.hashes(), key, new SnapshotId("s-golden"), counting(96, 32)),
+        SealedManifestField.of(
             new SerializedCatalogEntry("{}"), key, new SnapshotId("s-golden"), counting(64, 32)));
   }
 

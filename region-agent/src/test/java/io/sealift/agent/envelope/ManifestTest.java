@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ManifestTest {
-  private static final SealedField FIELD = new SealedField("A".repeat(64));
+  private static final SealedManifestField FIELD = new SealedManifestField("A".repeat(64));
 
   private final DataKey key = SealedSegments.key(1);
 
@@ -129,7 +129,7 @@ class ManifestTest {
               new AttemptId("a-01234567890123456789"),
               geometry.blocksIn(segment),
               plain,
-              plain + SegmentSealer.headLength(geometry, segment),
+              plain + SegmentEncryptor.headLength(geometry, segment),
               "0123456789abcdef".repeat(4)));
     }
     Manifest manifest =
@@ -139,7 +139,8 @@ class ManifestTest {
             new SealContext(CONTEXT.sealId(), geometry),
             new WrappedKey(new KeyId("key-1"), 1, "AAAA"),
             receipts,
-            SealedField.of(new DiskHashes(geometry, hashes), key, new SnapshotId("s-1"), salt(1)),
+            SealedManifestField.of(
+                new DiskHashes(geometry, hashes), key, new SnapshotId("s-1"), salt(1)),
             FIELD);
 
     byte[] file = ManifestCodec.encode(manifest, key);

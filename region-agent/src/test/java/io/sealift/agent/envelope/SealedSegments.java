@@ -75,14 +75,14 @@ final class SealedSegments {
       AeadEngine engine) {
     SortedMap<Integer, byte[]> plain = new TreeMap<>();
     blocks.stream().forEach(block -> plain.put(block, plain(context, segment, block)));
-    try (SegmentSealer sealer =
-        new SegmentSealer(key, context, hashes(context, segment, blocks), salt, engine)) {
+    try (SegmentEncryptor sealer =
+        new SegmentEncryptor(key, context, hashes(context, segment, blocks), salt, engine)) {
       return seal(sealer, plain);
     }
   }
 
   /** Seals these frames as they are. */
-  static SealedFile seal(SegmentSealer sealer, SortedMap<Integer, byte[]> frames) {
+  static SealedFile seal(SegmentEncryptor sealer, SortedMap<Integer, byte[]> frames) {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     frames.forEach(
         (block, frame) -> {
@@ -90,7 +90,7 @@ final class SealedSegments {
           sealer.seal(block, frame, frame.length, sealed);
           body.writeBytes(sealed);
         });
-    SegmentSealer.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
+    SegmentEncryptor.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
     ByteBuffer file = ByteBuffer.allocate((int) ends.receipt().storedBytes());
     return new SealedFile(
         file.put(ends.head()).put(body.toByteArray()).put(ends.padding()).array(), ends.receipt());
@@ -105,8 +105,8 @@ final class SealedSegments {
   }
 
   static SegmentHead head(DataKey key, SealedFile file) throws EnvelopeException {
-    try (SegmentOpener opener =
-        new SegmentOpener(key, CONTEXT, file.receipt().segment(), file.head())) {
+    try (SegmentDecryptor opener =
+        new SegmentDecryptor(key, CONTEXT, file.receipt().segment(), file.head())) {
       return opener.head();
     }
   }

@@ -30,7 +30,7 @@ class TamperedSegmentTest {
   private static void openAll(DataKey key, SealContext context, int segment, byte[] bytes)
       throws EnvelopeException {
     byte[] start = Arrays.copyOf(bytes, Math.min(HEAD, bytes.length));
-    try (SegmentOpener opener = new SegmentOpener(key, context, segment, start)) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, context, segment, start)) {
       SegmentHead head = opener.head();
       if (head.fileLength() != bytes.length) {
         throw new EnvelopeException("file has a wrong length");
@@ -64,7 +64,7 @@ class TamperedSegmentTest {
 
   @Test
   void anAlteredBlockIsNamedAndNoneOfItsBytesComeOut() throws EnvelopeException {
-    try (SegmentOpener opener = new SegmentOpener(key, CONTEXT, 0, file.head())) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
       byte[] opened = new byte[4096 + 1];
       Arrays.fill(opened, (byte) 7);
       byte[] frame = SealedSegments.frame(opener.head(), 5, file.bytes());
@@ -85,7 +85,7 @@ class TamperedSegmentTest {
   @ParameterizedTest
   @EnumSource(AeadEngine.class)
   void noEngineReleasesBytesOfAnAlteredBlock(AeadEngine engine) throws EnvelopeException {
-    try (SegmentOpener opener = new SegmentOpener(key, CONTEXT, 0, file.head(), engine)) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, CONTEXT, 0, file.head(), engine)) {
       byte[] opened = new byte[4096];
       byte[] bytes = SealedSegments.frame(opener.head(), 1, file.bytes());
       for (int at = 0; at < 4096; at += 61) {
@@ -187,7 +187,7 @@ class TamperedSegmentTest {
   @Test
   void anotherDataKeyIsToldByTheCommitmentBeforeABlockIsOpened() throws EnvelopeException {
 
-    assertThatThrownBy(() -> new SegmentOpener(SealedSegments.key(2), CONTEXT, 0, file.head()))
+    assertThatThrownBy(() -> new SegmentDecryptor(SealedSegments.key(2), CONTEXT, 0, file.head()))
         .isInstanceOf(EnvelopeException.class)
         .hasMessageContaining("not sealed under this data key");
   }
@@ -204,7 +204,7 @@ class TamperedSegmentTest {
 
   @Test
   void aBlockThatTheTableCallsZeroIsNotOpened() throws EnvelopeException {
-    try (SegmentOpener opener = new SegmentOpener(key, CONTEXT, 0, file.head())) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
       assertThatThrownBy(() -> opener.open(0, file.bytes(), new byte[4096]))
           .isInstanceOf(IllegalArgumentException.class);
     }
@@ -216,7 +216,7 @@ class TamperedSegmentTest {
     byte[] head = file.head();
     head[at] ^= (byte) 0x80;
 
-    assertThatThrownBy(() -> new SegmentOpener(key, CONTEXT, 0, head))
+    assertThatThrownBy(() -> new SegmentDecryptor(key, CONTEXT, 0, head))
         .isInstanceOf(EnvelopeException.class)
         .hasMessageStartingWith("header is not");
   }

@@ -7,7 +7,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
-import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RecordAgeEstimator;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
@@ -29,7 +29,7 @@ class AgentRegistryUpdaterTest {
   private final AgentRegistry agents = new AgentRegistry();
   private final SourceAgentSelector sources = new SourceAgentSelector(agents, () -> now);
   private final AgentRegistryUpdater listener =
-      new AgentRegistryUpdater(agents, () -> now, new RecordAge(() -> now), record -> {});
+      new AgentRegistryUpdater(agents, () -> now, new RecordAgeEstimator(() -> now), record -> {});
   private final AgentRegistered agent =
       new AgentRegistered(
           new AgentId("north-1"),

@@ -19,7 +19,7 @@ import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TicketVerifier;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ class BadRecordTest {
           directives,
           new StoreAcceptanceTracker(SOUTH, STORE),
           new KeyDirectiveTracker(new RegionId("south")),
-          new CoordinatorTime(InstantSource.system(), InstantSource.system()),
+          new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
   private final TaskRecordDecoder tasks = new TaskRecordDecoder(SOUTH, meters);
 

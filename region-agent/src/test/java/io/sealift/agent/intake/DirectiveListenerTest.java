@@ -12,7 +12,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RecordAgeEstimator;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentRegistry;
@@ -21,7 +21,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.schedule.MonotonicClock;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TicketRefusedException;
 import io.sealift.security.ticket.TicketSigner;
 import io.sealift.security.ticket.TicketVerifier;
@@ -62,7 +62,7 @@ class DirectiveListenerTest {
           new StoreAcceptanceTracker(
               SOUTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
           keys,
-          new CoordinatorTime(InstantSource.system(), InstantSource.system()),
+          new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
 
   private void record(String key, @Nullable DirectiveMessage message) {
@@ -141,7 +141,8 @@ class DirectiveListenerTest {
   void aKeyInARecreatedTopicIsNewEvenIfTheBrokersClockIsWrong() throws Exception {
     InstantSource clock = InstantSource.system();
     RecordHandler first =
-        new AgentRegistryUpdater(new AgentRegistry(), clock, new RecordAge(clock), listener);
+        new AgentRegistryUpdater(
+            new AgentRegistry(), clock, new RecordAgeEstimator(clock), listener);
     first.readingFrom(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 100L));
 
     first.recordsLost(Topics.DIRECTIVES);

@@ -3,7 +3,7 @@ package io.sealift.agent.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,14 +24,14 @@ class ManagementPortTest {
   private static final String THERE = "127.0.0.2";
 
   private final Vertx vertx = AgentHttpServer.newVertx();
-  private final Telemetry telemetry = new Telemetry();
+  private final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
   private final HttpClient http = HttpClient.newHttpClient();
   private Optional<String> wanted = Optional.of(HERE);
 
   @AfterEach
   void stop() {
     telemetry.close();
-    Futures.await(vertx.close(), "stop");
+    BlockingFutures.await(vertx.close(), "stop");
   }
 
   private ManagementPort open() {

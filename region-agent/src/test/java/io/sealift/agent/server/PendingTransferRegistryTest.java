@@ -10,7 +10,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.message.TransferMode;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Instant;
 import java.util.Set;
@@ -37,7 +37,7 @@ class PendingTransferRegistryTest {
             () -> {},
             new byte[32],
             TransferMode.FULL,
-            new Traces().begin()));
+            new TraceParentFactory().begin()));
   }
 
   @Test

@@ -9,7 +9,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.message.TransferMode;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +35,7 @@ class ReadSessionsTest {
     sessions.add(
         "one",
         new PendingTransferRegistry.AnnouncedTransfer(
-            "", ticket, StopSignal.NONE, key, TransferMode.FULL, new Traces().begin()));
+            "", ticket, StopSignal.NONE, key, TransferMode.FULL, new TraceParentFactory().begin()));
   }
 
   private static BlockReadRequest request(long number) {

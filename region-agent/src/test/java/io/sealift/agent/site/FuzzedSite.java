@@ -10,7 +10,7 @@ import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -32,7 +32,8 @@ public final class FuzzedSite {
 
   private static HostAuthorizer serving() {
     InstantSource clock = InstantSource.fixed(Instant.EPOCH);
-    HostAuthorizer access = new HostAuthorizer(NORTH, new CoordinatorTime(clock, clock), clock);
+    HostAuthorizer access =
+        new HostAuthorizer(NORTH, new CoordinatorTimeEstimator(clock, clock), clock);
     TestViews.serve(access, Optional.empty(), PAGE);
     return access;
   }
@@ -52,7 +53,7 @@ public final class FuzzedSite {
 
   private static Optional<SiteView> view(ViewMessage message) {
     ViewMessage.ViewPage page = message instanceof ViewMessage.ViewPage given ? given : PAGE;
-    ViewAssembler assembler = new ViewAssembler();
+    SiteViewAssembler assembler = new SiteViewAssembler();
     assembler.add(page);
     assembler.add(TestViews.head(1, Optional.empty(), page));
     assertThat(assembler.assemble()).isPresent();

@@ -116,7 +116,7 @@ public final class TestViews {
   /** Lets an agent without saved state serve a view of one page. */
   public static void serve(HostAuthorizer access, Optional<Long> maxOffline, ViewPage page) {
     access.signWith(new TextSigner(List.of(new byte[1])));
-    ViewListener listener = new ViewListener(access, () -> {});
+    SiteViewListener listener = new SiteViewListener(access, () -> {});
     send(listener, page, head(1, maxOffline, page));
     listener.caughtUp();
   }

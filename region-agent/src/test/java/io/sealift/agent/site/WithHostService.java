@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.model.AgentId;
@@ -27,9 +27,9 @@ import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -54,7 +54,7 @@ abstract class WithHostService {
   static final ViewPage IMAGES = TestViews.page(1, List.of(), List.of(), WEB);
   static final ViewPage KEYS = keys(TestViews.host());
   static final ImageSelector ALL = new ImageSelector(Optional.empty(), Optional.empty());
-  static final TraceParent TRACE = new Traces().begin();
+  static final TraceParent TRACE = new TraceParentFactory().begin();
 
   @TempDir Path directory;
 
@@ -65,7 +65,7 @@ abstract class WithHostService {
   Optional<Long> maxOffline = Optional.empty();
   KeyDirectiveTracker known;
   RegionKeyRing ring;
-  CoordinatorTime time;
+  CoordinatorTimeEstimator time;
   HostAuthorizer access;
   SiteViewService service;
 
@@ -82,10 +82,10 @@ abstract class WithHostService {
 
   final boolean start() throws Exception {
     known = new KeyDirectiveTracker(NORTH);
-    time = new CoordinatorTime(() -> NOON.plus(Duration.ofDays(4_000)), () -> steady);
+    time = new CoordinatorTimeEstimator(() -> NOON.plus(Duration.ofDays(4_000)), () -> steady);
     ring =
         new RegionKeyRing(
-            KeyRingLocation.in(directory.resolve("keys")),
+            KeyRingLocator.in(directory.resolve("keys")),
             known,
             time::now,
             time::lowerBound,

@@ -4,11 +4,11 @@ import io.sealift.agent.TestDisk;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SegmentSealer;
-import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.envelope.SegmentEncryptor;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.AttemptId;
 import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureException;
@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A segment with blocks of all kinds, which reach a {@link SealingWriter} in a random order. */
+/**
+ * A segment with blocks of all kinds, which reach a {@link EncryptingSegmentWriter} in a random
+ * order.
+ */
 public final class ShuffledSegment {
   private static final int BLOCK = 4096;
   private static final SnapshotGeometry GEOMETRY =
@@ -45,21 +48,21 @@ public final class ShuffledSegment {
   }
 
   /** Always has the same key and salt, so that files can be compared. */
-  private SegmentSealer sealer() {
+  private SegmentEncryptor sealer() {
     try (DataKey key = DataKey.takeOwnershipOf(new byte[32])) {
-      return new SegmentSealer(
+      return new SegmentEncryptor(
           key, new SealContext(new DataKeyId("c-1"), GEOMETRY), hashes, new byte[32]);
     }
   }
 
-  public void write(AttemptFile file, AttemptId attempt) throws FailureException {
+  public void write(WritableSegmentFile file, AttemptId attempt) throws FailureException {
     List<Integer> order =
         new ArrayList<>(Arrays.stream(hashes.blocks().numbers()).boxed().toList());
     Collections.shuffle(order, random);
-    try (SealingWriter writer =
-            new SealingWriter(
+    try (EncryptingSegmentWriter writer =
+            new EncryptingSegmentWriter(
                 hashes, true, sealer(), file, StageTimer.unreported(), new AtomicLong());
-        CheckedBlock buffer = new CheckedBlock(BLOCK)) {
+        VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(BLOCK)) {
       for (int block : order) {
         byte[] frame = random.nextBoolean() ? disk.block(0, block) : frame(block);
         buffer.load(hashes, block, into -> ByteBuffer.wrap(into).put(frame).position());
@@ -78,7 +81,7 @@ public final class ShuffledSegment {
 
   /** The head, the frames in order and without gaps, and the padding. */
   public byte[] expectedFile() {
-    try (SegmentSealer sealer = sealer()) {
+    try (SegmentEncryptor sealer = sealer()) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       for (int block : hashes.blocks().numbers()) {
         byte[] frame = frame(block);
@@ -86,7 +89,7 @@ public final class ShuffledSegment {
         sealer.seal(block, frame, frame.length, sealed);
         frames.writeBytes(sealed);
       }
-      SegmentSealer.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
+      SegmentEncryptor.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
       return ByteBuffer.allocate((int) ends.receipt().storedBytes())
           .put(ends.head())
           .put(frames.toByteArray())

@@ -38,7 +38,7 @@ public abstract class SegmentStoreContract {
     SegmentStore other = open();
     SegmentFileName name = new SegmentFileName(0, ATTEMPT);
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       file.write(ByteBuffer.wrap(new byte[10]), 0);
       assertThat(other.files(SNAPSHOT, 0)).isEmpty();
       assertThatThrownBy(() -> other.open(SNAPSHOT, name))
@@ -55,7 +55,7 @@ public abstract class SegmentStoreContract {
   @Test
   void aFileOfADeletedSnapshotCannotBeCompleted() throws Exception {
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       open().delete(SNAPSHOT);
       assertThatThrownBy(file::complete).isInstanceOf(StoreException.class);
     }
@@ -103,7 +103,7 @@ public abstract class SegmentStoreContract {
   @Test
   void anUnfinishedFileCanBeReadAndShortened() throws Exception {
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       file.write(ByteBuffer.wrap(bytes("early")), 100);
       ByteBuffer moved = ByteBuffer.allocate(5);
       file.read(moved, 100);
@@ -123,7 +123,7 @@ public abstract class SegmentStoreContract {
     for (int seed = 0; seed < 10; seed++) {
       ShuffledSegment segment = new ShuffledSegment(seed);
       AttemptId attempt = new AttemptId("a-" + seed);
-      try (AttemptFile file = store.create(SNAPSHOT, 0, attempt)) {
+      try (WritableSegmentFile file = store.create(SNAPSHOT, 0, attempt)) {
         segment.write(file, attempt);
         file.complete();
       }
@@ -145,7 +145,7 @@ public abstract class SegmentStoreContract {
   @Test
   void aFileThatIsNotCompleteIsGoneAfterClose() throws Exception {
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       file.write(ByteBuffer.wrap(new byte[10]), 0);
     }
     assertThat(store.files(SNAPSHOT, 0)).isEmpty();
@@ -154,7 +154,7 @@ public abstract class SegmentStoreContract {
   @Test
   void theBytesOfAnAttemptStayForTheNextOneAtItsSegment() throws Exception {
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 1, ATTEMPT)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 1, ATTEMPT)) {
       file.write(ByteBuffer.wrap(bytes("half")), 0);
       file.flush();
     }
@@ -173,7 +173,7 @@ public abstract class SegmentStoreContract {
   @Test
   void anAttemptDoesNotNeedItsSpareFile() throws Exception {
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       file.write(ByteBuffer.wrap(bytes("head")), 0);
       store.cache().deleteParts(SNAPSHOT, 0);
       file.write(ByteBuffer.wrap(bytes("body")), 4);
@@ -311,7 +311,7 @@ public abstract class SegmentStoreContract {
 
   private void writeUntil(AtomicBoolean stop) {
     for (int i = 0; !stop.get() && i < 100_000; i++) {
-      try (AttemptFile file = store.create(SNAPSHOT, 0, new AttemptId("a-" + i))) {
+      try (WritableSegmentFile file = store.create(SNAPSHOT, 0, new AttemptId("a-" + i))) {
         file.write(ByteBuffer.wrap(new byte[1]), 0);
       } catch (StoreException e) {
         // Deleted under the attempt's feet, as it must be.
@@ -339,7 +339,7 @@ public abstract class SegmentStoreContract {
 
   private void write(int segment, AttemptId attempt, String head, String body)
       throws StoreException {
-    try (AttemptFile file = store.create(SNAPSHOT, segment, attempt)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, segment, attempt)) {
       // The head is written last, in its reserved place.
       file.write(ByteBuffer.wrap(bytes(body)), head.length());
       file.write(ByteBuffer.wrap(bytes(head)), 0);

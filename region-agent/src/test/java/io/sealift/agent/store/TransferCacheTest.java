@@ -222,7 +222,7 @@ class TransferCacheTest {
   @SuppressWarnings("try") // The attempt only has to be open.
   void theNextAttemptDeletesTheFileOfAKilledOneButNotOfARunningOne() throws Exception {
     SegmentFileName killed = new SegmentFileName(0, new AttemptId("a-1"));
-    try (AttemptFile unused = store.create(NEWER, 0, new AttemptId("a-2"));
+    try (WritableSegmentFile unused = store.create(NEWER, 0, new AttemptId("a-2"));
         Stream<Path> all = Files.walk(directory)) {
       Path own = all.filter(file -> file.toString().endsWith(".part")).findAny().orElseThrow();
       Path abandoned =

@@ -33,7 +33,7 @@ import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.runtime.schedule.MonotonicClock;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TicketVerifier;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ class ManifestReportBatcherTest {
                     }
                   },
                   () -> false),
-              new Traces().begin(),
+              new TraceParentFactory().begin(),
               new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-1"), SOUTH),
               new AttemptId("a-1"),
               StopPolicy.NEVER),

@@ -2,7 +2,7 @@ package io.sealift.agent.testing;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.IdSource;
@@ -25,13 +25,13 @@ public final class LoneKms {
       throws KmsException {
     KeyDirectiveTracker known = new KeyDirectiveTracker(region);
     RegionKeyRing ring =
-        new RegionKeyRing(KeyRingLocation.in(directory), known, clock, clock, random);
+        new RegionKeyRing(KeyRingLocator.in(directory), known, clock, clock, random);
     create(ring, region, known, ids);
     return new LocalKms(ring, clock, random);
   }
 
   /** The same for any place. */
-  public static RegionKeyRing ring(KeyRingLocation place, RegionId region, InstantSource clock)
+  public static RegionKeyRing ring(KeyRingLocator place, RegionId region, InstantSource clock)
       throws KmsException {
     KeyDirectiveTracker known = new KeyDirectiveTracker(region);
     RegionKeyRing ring = new RegionKeyRing(place, known, clock, clock, new SecureRandom());

@@ -3,8 +3,8 @@ package io.sealift.agent.testing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.s3.BucketLocation;
 import io.sealift.agent.store.s3.BucketSettings;
+import io.sealift.agent.store.s3.BucketStoreLocation;
 import io.sealift.agent.store.s3.BucketUrl;
 import io.sealift.agent.store.s3.S3Clients;
 import java.io.IOException;
@@ -75,7 +75,7 @@ public final class S3Server implements AutoCloseable {
     S3Server server = new S3Server(weed, arguments.toString(), port, directory).ready();
     // After its first write, a new server delays or refuses further ones for up to 20 s.
     try (StoreLocation bucket =
-        new BucketLocation(server.bucket("start"), directory, new SimpleMeterRegistry())) {
+        new BucketStoreLocation(server.bucket("start"), directory, new SimpleMeterRegistry())) {
       weed.await(bucket::sharedFiles);
     } catch (StoreException e) {
       throw new IOException(e);

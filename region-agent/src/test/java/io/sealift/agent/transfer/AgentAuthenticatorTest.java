@@ -14,7 +14,7 @@ class AgentAuthenticatorTest {
     try (TransferFixture fixture = new TransferFixture(directory)) {
       AgentAuthenticator authenticator =
           new AgentAuthenticator(fixture.agents, fixture.verifier, fixture.clock);
-      SignedCall call = new SignedCall("GET", "/", fixture.ticket());
+      SignedRequestFields call = new SignedRequestFields("GET", "/", fixture.ticket());
       for (String id : List.of("1", "a-b", "a".repeat(40))) {
         AgentSigner signer = new AgentSigner(new AgentId(id), fixture.verifier);
         fixture.register(id, TransferFixture.SOUTH, signer);

@@ -74,7 +74,7 @@ class PatchRequestTest {
 
   private String answer(String path, String signedPath) throws Exception {
     String ticket = fixture.ticket();
-    String signature = fixture.puller.header(new SignedCall("GET", signedPath, ticket));
+    String signature = fixture.puller.header(new SignedRequestFields("GET", signedPath, ticket));
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), fixture.endpoint.port())) {
       socket.setSoTimeout(10_000);
       String request =

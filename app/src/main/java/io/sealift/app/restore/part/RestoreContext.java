@@ -3,7 +3,7 @@ package io.sealift.app.restore.part;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -16,12 +16,13 @@ import java.util.Optional;
  * @param replaceJournal whether an intact journal is replaced, too
  */
 public record RestoreContext(
-    OpenedBackup chosen, boolean replaceJournal, Instant now, RestoreReport report) {
+    VerifiedHeadOfficeBackup chosen, boolean replaceJournal, Instant now, RestoreReport report) {
   /**
    * Lists the backups in the chosen backup's directory that are newer by file name, newest first.
    */
   public List<Path> newerFiles() throws IOException {
-    List<Path> all = ActingUser.asRoot(new BackupDirectory(Directories.of(chosen.file()))::files);
+    List<Path> all =
+        EffectiveUser.asRoot(new BackupDirectory(Directories.of(chosen.file()))::files);
     return all.subList(0, Math.max(0, all.indexOf(chosen.file().toAbsolutePath())));
   }
 
@@ -31,11 +32,11 @@ public record RestoreContext(
    *
    * @throws IOException if the backup is unreadable or damaged, or needs another recovery key
    */
-  public Optional<OpenedBackup> openNewer(Path file) throws IOException {
-    SealedBackup.Label label = ActingUser.asRoot(() -> SealedBackup.read(file)).label();
+  public Optional<VerifiedHeadOfficeBackup> openNewer(Path file) throws IOException {
+    SealedBackup.Label label = EffectiveUser.asRoot(() -> SealedBackup.read(file)).label();
     return label.series().equals(chosen.sealed().label().series())
             && !label.at().isBefore(chosen.at())
-        ? Optional.of(ActingUser.asRoot(() -> OpenedBackup.of(file, chosen.key())))
+        ? Optional.of(EffectiveUser.asRoot(() -> VerifiedHeadOfficeBackup.of(file, chosen.key())))
         : Optional.empty();
   }
 
@@ -43,10 +44,10 @@ public record RestoreContext(
    * Returns the newest readable backup in the chosen backup's directory. Unreadable backups are
    * reported to the user under the heading {@code part}.
    */
-  public OpenedBackup newest(String part) throws IOException {
+  public VerifiedHeadOfficeBackup newest(String part) throws IOException {
     for (Path file : newerFiles()) {
       try {
-        Optional<OpenedBackup> newer = openNewer(file);
+        Optional<VerifiedHeadOfficeBackup> newer = openNewer(file);
         if (newer.isPresent()) {
           return newer.get();
         }

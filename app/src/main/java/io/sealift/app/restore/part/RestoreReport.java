@@ -41,7 +41,8 @@ public final class RestoreReport {
   /**
    * Restores one part, and records a failure so that the other parts can continue.
    *
-   * @throws IOException if this Sealift version cannot read the data format, which ends the whole restore
+   * @throws IOException if this Sealift version cannot read the data format, which ends the whole
+   *     restore
    */
   public void attempt(String part, RestoreStep work) throws IOException, InterruptedException {
     try {

@@ -38,7 +38,8 @@ final class KafkaProducerFiles {
   }
 
   /**
-   * Returns the {@code kafka} flag for the request that creates the access key. First checks that the output directory is usable, because the coordinator returns the key's secret only once.
+   * Returns the {@code kafka} flag for the request that creates the access key. First checks that
+   * the output directory is usable, because the coordinator returns the key's secret only once.
    */
   Optional<Boolean> request() throws IOException, CommandFailure {
     if (directory == null) {

@@ -44,7 +44,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Defines a {@code list} command: its API route, filters and columns. Name columns come first and id columns last, so that typical rows fit an 80-character terminal.
+ * Defines a {@code list} command: its API route, filters and columns. Name columns come first and
+ * id columns last, so that typical rows fit an 80-character terminal.
  *
  * @param <A> the coordinator's answer
  * @param <T> one row

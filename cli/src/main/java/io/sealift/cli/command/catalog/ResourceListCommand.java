@@ -62,7 +62,7 @@ public final class ResourceListCommand extends ClientCommand {
     A answer = client.call(shown.route(), filter);
     if (answer instanceof JobsJson first && isArchive) {
       // The archive rejects requests while it is busy. Use a longer retry timeout, so that the
-// pages fetched so far are not wasted.
+      // pages fetched so far are not wasted.
       JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
       answer = shown.route().answer().cast(all);
     }
@@ -97,7 +97,7 @@ public final class ResourceListCommand extends ClientCommand {
         limit == null ? first.total() : Math.min(first.total(), Integer.parseInt(limit.strip()));
     List<JobJson> jobs = new ArrayList<>(first.jobs());
     // Advance by the page size, even if a page omits unreadable records. Also add the number of
-// jobs archived since the first request, because they push older jobs down the list.
+    // jobs archived since the first request, because they push older jobs down the list.
     int passed = ARCHIVE_PAGE;
     int newer = 0;
     while (passed < wanted) {

@@ -51,7 +51,9 @@ public final class ResourceShowCommand extends ClientCommand {
   }
 
   /**
-   * Looks up the object in the caller's account. If that fails and an administrator has asked for {@code OWNER/NAME}, retries as the account OWNER. With this order, a shared image looks the same to administrators as to other users.
+   * Looks up the object in the caller's account. If that fails and an administrator has asked for
+   * {@code OWNER/NAME}, retries as the account OWNER. With this order, a shared image looks the
+   * same to administrators as to other users.
    */
   private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     try {

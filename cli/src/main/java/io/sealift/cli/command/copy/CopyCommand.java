@@ -82,7 +82,7 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
     Optional<String> ofCopy = Optional.empty();
     if (version.isPresent() && !name.equals(original.name())) {
       // If the new name already has a version with this content, the copy becomes part of that
-// version. Warn if that version is withdrawn.
+      // version. Warn if that version is withdrawn.
       ofCopy =
           new ResourceResolver(client)
               .find(kind, name + ":" + version.get(), Optional.empty())

@@ -13,7 +13,7 @@ import io.sealift.protocol.message.PartiallyParsedRequest;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -83,11 +83,11 @@ public final class RequestSignCommand extends Subcommand {
     String recordKey = check(given);
     byte[] value = headersOnly ? given : oneLine(given);
     String date = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
-    String signature = RecordSignature.sign(key.secret(), topic, key.id(), date, value);
+    String signature = KafkaRecordSignature.sign(key.secret(), topic, key.id(), date, value);
     Map<String, String> fields = new LinkedHashMap<>();
-    fields.put(RecordSignature.ACCESS_KEY_ID, key.id());
-    fields.put(RecordSignature.DATE, date);
-    fields.put(RecordSignature.SIGNATURE, signature);
+    fields.put(KafkaRecordSignature.ACCESS_KEY_ID, key.id());
+    fields.put(KafkaRecordSignature.DATE, date);
+    fields.put(KafkaRecordSignature.SIGNATURE, signature);
     String headers =
         fields.entrySet().stream()
             .map(field -> field.getKey() + ":" + field.getValue())

@@ -4,8 +4,8 @@ import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.argument.TrustedPublishersOption;
 import io.sealift.client.follow.DiskBus;
-import io.sealift.client.follow.FollowConfig;
 import io.sealift.client.follow.HostCommandRunner;
+import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.trust.TrustedKeysFile;
 import io.sealift.model.RegionId;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code image follow} that make up a {@link FollowConfig}. */
+/** The options of {@code image follow} that make up a {@link ImageFollowConfig}. */
 final class FollowOptions {
   /**
    * Template names that all platforms and systemd accept. The suffix {@code .vN} is reserved for
@@ -107,9 +107,9 @@ final class FollowOptions {
    * Merges the command line's options into the settings that an earlier {@code image follow} has
    * saved. Options that are not given keep their saved values.
    */
-  FollowConfig over(FollowConfig saved) throws IOException, CommandFailure {
+  ImageFollowConfig over(ImageFollowConfig saved) throws IOException, CommandFailure {
     requireValid(saved.kind());
-    return new FollowConfig(
+    return new ImageFollowConfig(
         saved.image(),
         saved.region(),
         saved.name(),
@@ -152,7 +152,7 @@ final class FollowOptions {
       throw CommandFailure.usage("NAME: must be a name without a version, such as web");
     }
     if ((into == null) == (program == null)
-        || kind().equals(Optional.of(FollowConfig.RUN)) != (into == null)) {
+        || kind().equals(Optional.of(ImageFollowConfig.RUN)) != (into == null)) {
       throw CommandFailure.usage("give either --into PLATFORM or --run PROGRAM");
     }
     requireValid(kind().orElseThrow());
@@ -166,14 +166,14 @@ final class FollowOptions {
   }
 
   /** Builds the follow entry from the options. The region must be set already. */
-  FollowConfig entry(String image, Map<String, String> environment)
+  ImageFollowConfig entry(String image, Map<String, String> environment)
       throws CommandFailure, IOException {
     String chosen = check(image);
     String place =
         program != null
             ? new HostCommandRunner(Path.of(""), environment).find(program).toString()
             : String.valueOf(into).replaceFirst("[^:]*:?", "");
-    return new FollowConfig(
+    return new ImageFollowConfig(
         image,
         region(),
         chosen,
@@ -203,7 +203,7 @@ final class FollowOptions {
   }
 
   private void requireValid(String kind) throws CommandFailure {
-    if (kind.equals(FollowConfig.RUN) && (keep != null || !settings.isEmpty())) {
+    if (kind.equals(ImageFollowConfig.RUN) && (keep != null || !settings.isEmpty())) {
       throw CommandFailure.usage("--keep and --set: not with --run; the program decides that");
     }
     if (keep != null && keep < 1) {
@@ -248,45 +248,45 @@ final class FollowOptions {
   private Optional<String> kind() {
     return Optional.ofNullable(into)
         .map(given -> given.split(":", -1)[0])
-        .or(() -> Optional.ofNullable(program).map(any -> FollowConfig.RUN));
+        .or(() -> Optional.ofNullable(program).map(any -> ImageFollowConfig.RUN));
   }
 
   /**
-   * Whether a saved {@link FollowConfig} has the platform, template name and region from the
+   * Whether a saved {@link ImageFollowConfig} has the platform, template name and region from the
    * command line. An absent option matches any value.
    */
-  boolean match(FollowConfig entry) {
+  boolean match(ImageFollowConfig entry) {
     return kind().orElse(entry.kind()).equals(entry.kind())
         && (name == null || name.equals(entry.name()))
         && (region == null || region.equals(entry.region().value()));
   }
 
   /**
-   * Returns the {@code image follow} arguments that identify a {@link FollowConfig} on this host,
-   * followed by {@code option}.
+   * Returns the {@code image follow} arguments that identify a {@link ImageFollowConfig} on this
+   * host, followed by {@code option}.
    */
-  static Object[] naming(FollowConfig entry, String option) {
+  static Object[] naming(ImageFollowConfig entry, String option) {
     return Stream.concat(name(entry).stream(), Stream.of(option)).toArray();
   }
 
   /**
-   * Returns the {@code image follow} arguments that identify a {@link FollowConfig}: image, region,
-   * template name and destination.
+   * Returns the {@code image follow} arguments that identify a {@link ImageFollowConfig}: image,
+   * region, template name and destination.
    */
-  static List<String> name(FollowConfig entry) {
+  static List<String> name(ImageFollowConfig entry) {
     return arguments(entry).subList(0, 4);
   }
 
   /**
    * Returns the {@code image follow} arguments that reproduce all settings of a {@link
-   * FollowConfig}.
+   * ImageFollowConfig}.
    */
-  static List<String> arguments(FollowConfig entry) {
+  static List<String> arguments(ImageFollowConfig entry) {
     List<String> words =
         new ArrayList<>(
             List.of(entry.image(), "--region=" + entry.region(), "--as=" + entry.name()));
     words.addAll(
-        entry.kind().equals(FollowConfig.RUN)
+        entry.kind().equals(ImageFollowConfig.RUN)
             ? List.of("--run=" + entry.place())
             : List.of("--into=" + entry.destination(), "--keep=" + entry.keep()));
     entry.bus().ifPresent(chosen -> words.add("--bus=" + chosen.word()));

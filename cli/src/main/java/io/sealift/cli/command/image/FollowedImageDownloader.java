@@ -3,7 +3,7 @@ package io.sealift.cli.command.image;
 import io.sealift.cli.argument.TransferModeOption;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
-import io.sealift.client.follow.FollowDiskCache;
+import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.TemplateReconciler;
 import io.sealift.client.follow.TemplateSpec;
 import io.sealift.client.format.ImageFormat;
@@ -21,7 +21,7 @@ import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.view.SiteImage;
-import io.sealift.runtime.file.SidecarFile;
+import io.sealift.runtime.file.SidecarPath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,10 +31,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Supplies one run of {@code image follow} with the catalogue and the disks of its region. Each download updates the previous version's files, so only the changes are transferred. Not thread-safe.
+ * Supplies one run of {@code image follow} with the catalogue and the disks of its region. Each
+ * download updates the previous version's files, so only the changes are transferred. Not
+ * thread-safe.
  */
 final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
-  private final FollowDiskCache cache;
+  private final TemplateDiskCache cache;
   private final SiteRequestRouter sites;
   private final Supplier<ProgressDisplay> displays;
   private final UserMessages notes;
@@ -48,7 +50,7 @@ final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
    * @param displays creates a progress display for each disk
    */
   FollowedImageDownloader(
-      FollowDiskCache cache,
+      TemplateDiskCache cache,
       SiteRequestRouter sites,
       Supplier<ProgressDisplay> displays,
       UserMessages notes) {
@@ -91,7 +93,8 @@ final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
   }
 
   /**
-   * Returns a change token for the latest version, like an ETag. The token changes with each release, rollback and new signature. Empty if the site offers no version.
+   * Returns a change token for the latest version, like an ETag. The token changes with each
+   * release, rollback and new signature. Empty if the site offers no version.
    */
   Optional<String> wanted() throws InterruptedException {
     try {
@@ -149,7 +152,7 @@ final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
         ExportFileLayout layout = download.layout(ImageFormat.QCOW2, shown);
         try (PartialExportFile part =
             PartialExportFile.open(
-                SidecarFile.of(file, FollowDiskCache.PART), download.hashes(shown), layout)) {
+                SidecarPath.of(file, TemplateDiskCache.PART), download.hashes(shown), layout)) {
           download.toFile(part, file, shown);
           part.publish(file, true);
         }

@@ -47,7 +47,8 @@ record FollowedImageLookup(ApiClient client, String image) {
   }
 
   /**
-   * Waits while the first version is being copied to a new site. Returns at once if no such copy is running. Ignores lookup errors, because the template update that follows will report them.
+   * Waits while the first version is being copied to a new site. Returns at once if no such copy is
+   * running. Ignores lookup errors, because the template update that follows will report them.
    */
   void awaitFirstCopy(
       SiteRequestRouter sites, RegionId region, VmTemplatePlatform platform, UserMessages notes)
@@ -77,7 +78,10 @@ record FollowedImageLookup(ApiClient client, String image) {
     }
   }
 
-  /** Waits until the region has a released version. Stops waiting if no version is on its way to the region. */
+  /**
+   * Waits until the region has a released version. Stops waiting if no version is on its way to the
+   * region.
+   */
   void await(RegionId region, UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {
     String said = "";

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.command.TerminalCommand;
+import io.sealift.cli.command.InterruptibleCommand;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "It depends only on the bytes of the disks, so a raw file and its qcow2 have the same digest."
           + " Compare it with 'image show', or use it as web@DIGEST."
     })
-public final class ImageDigestCommand extends TerminalCommand {
+public final class ImageDigestCommand extends InterruptibleCommand {
   @Parameters(
       paramLabel = "FILE",
       description = "The system disk or an OVA, as for 'image import'.")

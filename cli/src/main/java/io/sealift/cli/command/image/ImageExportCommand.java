@@ -29,7 +29,7 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.api.VersionApi.ImageFound;
-import io.sealift.runtime.file.SidecarFile;
+import io.sealift.runtime.file.SidecarPath;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -206,7 +206,7 @@ public final class ImageExportCommand extends ClientCommand {
     }
     DiskDownload download = downloads.get(complete.size());
     Path target = output.file(complete.size());
-    Path file = SidecarFile.of(target, ".part");
+    Path file = SidecarPath.of(target, ".part");
     TransferProgressPrinter silent = shown(ProgressDisplay.SILENT, download);
     DiskHashes hashes = download.hashes(silent);
     try (PartialExportFile part =

@@ -7,13 +7,13 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.client.SavedContexts;
-import io.sealift.client.follow.FollowConfig;
-import io.sealift.client.follow.FollowDiskCache;
 import io.sealift.client.follow.HostCommandRunner;
+import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.LastFollowResult;
 import io.sealift.client.follow.RollbackGuard;
 import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.follow.SystemdFollowTimers.Saved;
+import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.TemplateReconciler;
 import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
@@ -40,7 +40,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code image follow}: updates a VM template to an image's latest version, and manages the systemd timers that keep the template up to date. */
+/**
+ * {@code image follow}: updates a VM template to an image's latest version, and manages the systemd
+ * timers that keep the template up to date.
+ */
 @Command(
     name = "follow",
     description = {
@@ -120,12 +123,12 @@ public final class ImageFollowCommand extends ClientCommand {
   }
 
   /** Returns this run's settings: the given options, merged into those of an installed timer. */
-  private FollowConfig toFollow(ApiClient client)
+  private ImageFollowConfig toFollow(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
-    Optional<FollowConfig> saved =
+    Optional<ImageFollowConfig> saved =
         options.namesPlace() ? Optional.empty() : withTimer().map(Saved::entry);
     if (saved.isEmpty()) {
-      FollowConfig typed = typed(client);
+      ImageFollowConfig typed = typed(client);
       saved =
           timers()
               .map(Saved::entry)
@@ -135,7 +138,7 @@ public final class ImageFollowCommand extends ClientCommand {
         return typed;
       }
     }
-    FollowConfig entry = options.over(saved.get());
+    ImageFollowConfig entry = options.over(saved.get());
     if (once
         && !(entry.settings().equals(saved.get().settings())
             && entry.bus().equals(saved.get().bus()))) {
@@ -146,12 +149,15 @@ public final class ImageFollowCommand extends ClientCommand {
     return entry;
   }
 
-  /** Parses the options. Without {@code --region}, uses the region of the installed systemd timer, or else this host's region. */
-  private FollowConfig typed(ApiClient client)
+  /**
+   * Parses the options. Without {@code --region}, uses the region of the installed systemd timer,
+   * or else this host's region.
+   */
+  private ImageFollowConfig typed(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String name = options.check(image);
     if (!options.namesRegion()) {
-      Optional<FollowConfig> old =
+      Optional<ImageFollowConfig> old =
           timers()
               .map(Saved::entry)
               .filter(it -> it.name().equals(name) && options.match(it))
@@ -166,7 +172,7 @@ public final class ImageFollowCommand extends ClientCommand {
     return SystemdFollowTimers.isPossible() ? SystemdFollowTimers.all().stream() : Stream.empty();
   }
 
-  private void follow(ApiClient client, FollowConfig entry)
+  private void follow(ApiClient client, ImageFollowConfig entry)
       throws IOException, InterruptedException, CommandFailure {
     HostCommandRunner programs = new HostCommandRunner(directoryOf(entry), environment());
     VmTemplatePlatform platform = entry.platform(programs, notes());
@@ -183,7 +189,7 @@ public final class ImageFollowCommand extends ClientCommand {
     } else if (!once) {
       onEarlyEnd("no timer was installed; repeat the command when the cause is fixed");
     }
-    FollowDiskCache cache = FollowDiskCache.create(programs.directory(), entry);
+    TemplateDiskCache cache = TemplateDiskCache.create(programs.directory(), entry);
     SiteRequestRouter sites = hostSites(client);
     if (!once && !SystemdFollowTimers.has(entry)) {
       new FollowedImageLookup(client, entry.image())
@@ -198,7 +204,7 @@ public final class ImageFollowCommand extends ClientCommand {
     HostReport report;
     try (FileChannel unusedLock = cache.lock()) {
       report =
-          new FollowPassRunner(
+          new ImageFollowUpdater(
                   cache,
                   platform,
                   region,
@@ -226,7 +232,8 @@ public final class ImageFollowCommand extends ClientCommand {
    * Installs the systemd timer without creating a template, because the region has lost the image.
    * The timer then picks up the next version.
    */
-  private void installWithoutPass(ApiClient client, FollowConfig entry, HostCommandRunner programs)
+  private void installWithoutPass(
+      ApiClient client, ImageFollowConfig entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     install(client, entry, programs);
     noteTimer(entry);
@@ -234,20 +241,20 @@ public final class ImageFollowCommand extends ClientCommand {
         "%s has lost %s, so no template was made yet".formatted(entry.region(), entry.image());
     warn(reason + "; the timer takes the first version that arrives");
     printout.result(
-        FollowPassRunner.report(entry, Optional.empty(), Optional.of(reason)),
+        ImageFollowUpdater.report(entry, Optional.empty(), Optional.of(reason)),
         Map.of("receivedBytes", 0, "hasTimer", true));
   }
 
-  private void noteTimer(FollowConfig entry) {
+  private void noteTimer(ImageFollowConfig entry) {
     note(
         "a timer repeats this every five minutes; its log: journalctl -u "
             + SystemdFollowTimers.unit(entry));
   }
 
   /** Refuses to replace a timer that follows another image, region or destination. */
-  private static void requireFreeId(FollowConfig entry) throws IOException, CommandFailure {
+  private static void requireFreeId(ImageFollowConfig entry) throws IOException, CommandFailure {
     for (Saved saved : SystemdFollowTimers.all()) {
-      FollowConfig old = saved.entry();
+      ImageFollowConfig old = saved.entry();
       if (old.id().equals(entry.id())
           && !List.of(old.image(), old.region(), old.place())
               .equals(List.of(entry.image(), entry.region(), entry.place()))) {
@@ -259,11 +266,11 @@ public final class ImageFollowCommand extends ClientCommand {
     }
   }
 
-  private static Remedy stopping(String purpose, FollowConfig entry) {
+  private static Remedy stopping(String purpose, ImageFollowConfig entry) {
     return Remedy.of(purpose, "image follow", FollowOptions.naming(entry, "--stop"));
   }
 
-  private Path directoryOf(FollowConfig entry) {
+  private Path directoryOf(ImageFollowConfig entry) {
     String home = environment().getOrDefault("HOME", System.getProperty("user.home"));
     String cache = environment().getOrDefault("XDG_CACHE_HOME", "");
     return Path.of(cache.isBlank() ? home + "/.cache" : cache, "sealift", "follow", entry.id())
@@ -271,14 +278,14 @@ public final class ImageFollowCommand extends ClientCommand {
   }
 
   /** Returns the {@link RollbackGuard}'s state file. It must survive a deletion of the cache. */
-  private Path decisionsOf(FollowConfig entry) {
+  private Path decisionsOf(ImageFollowConfig entry) {
     return SavedContexts.directory(environment())
         .map(own -> own.resolve("follow"))
         .orElseGet(() -> directoryOf(entry))
         .resolve(entry.id() + ".json");
   }
 
-  private void install(ApiClient client, FollowConfig entry, HostCommandRunner programs)
+  private void install(ApiClient client, ImageFollowConfig entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(List.of(programs.find(program().calledAs()).toString(), "image", "follow"));
@@ -304,7 +311,7 @@ public final class ImageFollowCommand extends ClientCommand {
             .filter(it -> options.match(it.entry()))
             .toList();
     if (found.size() > 1) {
-      FollowConfig first = found.get(0).entry();
+      ImageFollowConfig first = found.get(0).entry();
       throw CommandFailure.usage("this host has %d entries for %s".formatted(found.size(), image))
           .with(
               Remedy.of(
@@ -315,13 +322,16 @@ public final class ImageFollowCommand extends ClientCommand {
     return found.stream().findFirst();
   }
 
-  /** Finds the saved settings for {@code --stop} to remove. They belong to a systemd timer, or to an earlier run with {@code --once}. */
+  /**
+   * Finds the saved settings for {@code --stop} to remove. They belong to a systemd timer, or to an
+   * earlier run with {@code --once}.
+   */
   private Saved toStop(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Optional<Saved> saved = withTimer();
     if (saved.isPresent()) {
       return saved.get();
     } else if (options.namesPlace()) {
-      FollowConfig entry = typed(client);
+      ImageFollowConfig entry = typed(client);
       if (!SystemdFollowTimers.has(entry) && Files.isDirectory(directoryOf(entry))) {
         return new Saved(entry, directoryOf(entry).toString(), Optional.empty());
       }
@@ -333,9 +343,9 @@ public final class ImageFollowCommand extends ClientCommand {
 
   private void stop(ApiClient client, Saved saved)
       throws IOException, InterruptedException, CommandFailure {
-    FollowConfig entry = saved.entry();
+    ImageFollowConfig entry = saved.entry();
     HostCommandRunner programs = new HostCommandRunner(Path.of(saved.directory()), environment());
-    FollowDiskCache cache = FollowDiskCache.create(programs.directory(), entry);
+    TemplateDiskCache cache = TemplateDiskCache.create(programs.directory(), entry);
     if (SystemdFollowTimers.has(entry)) {
       SystemdFollowTimers.remove(entry, programs);
     }
@@ -355,7 +365,7 @@ public final class ImageFollowCommand extends ClientCommand {
         "stopped %s in %s; its templates stay".formatted(entry.name(), entry.destination()));
     var gone =
         new HostReportApi.HostRemoval(
-            entry.image(), entry.region(), FollowPassRunner.thisHost(), Optional.of(entry.id()));
+            entry.image(), entry.region(), ImageFollowUpdater.thisHost(), Optional.of(entry.id()));
     try {
       client.call(HostReportApi.REMOVE_HOST, gone);
     } catch (IOException e) {
@@ -370,7 +380,7 @@ public final class ImageFollowCommand extends ClientCommand {
     List<Object> json = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
     for (Saved saved : SystemdFollowTimers.all()) {
-      FollowConfig entry = saved.entry();
+      ImageFollowConfig entry = saved.entry();
       Optional<LastFollowResult> last = LastFollowResult.read(Path.of(saved.directory()));
       json.add(ApiJson.merged(entry, Map.of("lastPass", last)));
       rows.add(

@@ -17,7 +17,7 @@ import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferRefusedException;
-import io.sealift.client.trust.SigningKey;
+import io.sealift.client.trust.PublisherSigningKey;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
@@ -113,7 +113,8 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     files.check(given);
     if (keyFile != null) {
       signing =
-          Optional.of(new ImportSigner(client, SigningKey.open(keyFile, environment()), notes()));
+          Optional.of(
+              new ImportSigner(client, PublisherSigningKey.open(keyFile, environment()), notes()));
     }
     if (wait
         && client

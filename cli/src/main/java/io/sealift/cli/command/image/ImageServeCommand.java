@@ -5,7 +5,7 @@ import io.sealift.cli.argument.ReadableImageLookup;
 import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandErrorHandler;
-import io.sealift.cli.command.UsageAdvice;
+import io.sealift.cli.command.UsageHintProvider;
 import io.sealift.cli.terminal.PackageUpgradeDetector;
 import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.ApiClient;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "Offer images to hypervisors as read-only disks over NBD.",
       "No file is written. While a copy runs, its source is read."
     })
-public final class ImageServeCommand extends ClientCommand implements UsageAdvice {
+public final class ImageServeCommand extends ClientCommand implements UsageHintProvider {
   private static final Duration UPGRADE_CHECK = Duration.ofSeconds(5);
 
   @Parameters(
@@ -191,7 +191,10 @@ public final class ImageServeCommand extends ClientCommand implements UsageAdvic
         && (!isPinned || named.digest().equals(other.digest()));
   }
 
-  /** Returns the image's display name: {@code web:7}, or just {@code web} if all versions are served. */
+  /**
+   * Returns the image's display name: {@code web:7}, or just {@code web} if all versions are
+   * served.
+   */
   private String words(ImageJson image) {
     return followsReleases(image) ? ImageNames.name(image) : ImageNames.version(image);
   }
@@ -208,7 +211,8 @@ public final class ImageServeCommand extends ClientCommand implements UsageAdvic
   }
 
   /**
-   * Blocks until a signal interrupts this thread. If the Sealift package is upgraded meanwhile, reports that the server needs a restart.
+   * Blocks until a signal interrupts this thread. If the Sealift package is upgraded meanwhile,
+   * reports that the server needs a restart.
    */
   private void awaitStop(String serving) {
     try {

@@ -10,7 +10,7 @@ import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.HashedDisk;
-import io.sealift.client.trust.SigningKey;
+import io.sealift.client.trust.PublisherSigningKey;
 import io.sealift.model.AccountId;
 import io.sealift.model.Plurals;
 import io.sealift.model.SnapshotGeometry;
@@ -48,9 +48,7 @@ import picocli.CommandLine.Parameters;
           + " vouches for."
     })
 public final class ImageSignCommand extends ClientCommand {
-  /**
-   * A disk file below this size may be an SSH key passed by mistake, so its content is checked.
-   */
+  /** A disk file below this size may be an SSH key passed by mistake, so its content is checked. */
   private static final int KEY_BYTES = 16 << 10;
 
   @Parameters(index = "0", paramLabel = "VERSION", description = "The version, as web:7.")
@@ -96,8 +94,8 @@ public final class ImageSignCommand extends ClientCommand {
     requireNoKey(given);
     files.check(given);
     String home = environment().getOrDefault("HOME", System.getProperty("user.home"));
-    SigningKey key =
-        SigningKey.open(
+    PublisherSigningKey key =
+        PublisherSigningKey.open(
             Objects.requireNonNullElse(keyFile, Path.of(home, ".ssh", "id_ed25519")),
             environment());
     ImageJson image = new ResourceResolver(client).image(version, Optional.empty()).image();

@@ -76,7 +76,8 @@ final class ImportInput implements AutoCloseable {
   }
 
   /**
-   * Returns the local path of the input file or NBD socket. For a download, call {@link #fetch} first.
+   * Returns the local path of the input file or NBD socket. For a download, call {@link #fetch}
+   * first.
    */
   Path path() {
     if (file instanceof DiskInput.FromNbd export) {
@@ -111,7 +112,9 @@ final class ImportInput implements AutoCloseable {
     }
   }
 
-  /** Refuses a file that has changed since {@link #fetch}. Call this method after opening the file. */
+  /**
+   * Refuses a file that has changed since {@link #fetch}. Call this method after opening the file.
+   */
   void requireUnchanged() throws IOException, CommandFailure {
     if (checked.isPresent()
         && !DiskFile.Identity.of(checked.get().getKey()).equals(checked.get().getValue())) {

@@ -7,9 +7,9 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.transfer.AgentTransferPermit;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.RegionFullException;
-import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferProgress;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobJson;
@@ -44,7 +44,7 @@ final class ImportJobRunner {
       try {
         client.call(
             TransferApi.COMPLETE_IMPORT.of(jobId),
-            upload.run(TransferOffer.ofUpload(client, jobId), progress));
+            upload.run(AgentTransferPermit.ofUpload(client, jobId), progress));
       } catch (RegionFullException e) {
         throw new FailureWithRemedy.IoFailure(
             "region %s is full".formatted(job.targets().get(0).region()),

@@ -4,7 +4,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.trust.SigningKey;
+import io.sealift.client.trust.PublisherSigningKey;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportRequest;
@@ -15,14 +15,19 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Signs the version that an import creates. The version number and the inherited boot facts are fetched from the coordinator, but the name and the digest always come from the client. Each signature is printed before it is sent. Not thread-safe.
+ * Signs the version that an import creates. The version number and the inherited boot facts are
+ * fetched from the coordinator, but the name and the digest always come from the client. Each
+ * signature is printed before it is sent. Not thread-safe.
  */
 final class ImportSigner {
-  /** The maximum number of signing attempts. A retry is needed whenever a concurrent import takes the version number. */
+  /**
+   * The maximum number of signing attempts. A retry is needed whenever a concurrent import takes
+   * the version number.
+   */
   private static final int MOST_TRIES = 10;
 
   private final ApiClient client;
-  private final SigningKey key;
+  private final PublisherSigningKey key;
   private final UserMessages notes;
 
   /** Sends a request to the coordinator. */
@@ -30,7 +35,7 @@ final class ImportSigner {
     ImportAnswer send(ImportRequest request) throws IOException, InterruptedException;
   }
 
-  ImportSigner(ApiClient client, SigningKey key, UserMessages notes) {
+  ImportSigner(ApiClient client, PublisherSigningKey key, UserMessages notes) {
     this.client = client;
     this.key = key;
     this.notes = notes;
@@ -76,8 +81,9 @@ final class ImportSigner {
   }
 
   /**
-   * Validates the coordinator's request to sign again: {@code next} must equal {@code refused}, except for a higher version number. Otherwise a compromised head office could collect
-   * arbitrary signatures.
+   * Validates the coordinator's request to sign again: {@code next} must equal {@code refused},
+   * except for a higher version number. Otherwise a compromised head office could collect arbitrary
+   * signatures.
    */
   private PublisherStatement after(PublisherStatement refused, PublisherStatement next)
       throws CommandFailure {
@@ -113,7 +119,7 @@ final class ImportSigner {
     return new PublisherStatement(next.owner(), request.name(), next.version(), next.build());
   }
 
-  static String line(PublisherStatement statement, SigningKey key) {
+  static String line(PublisherStatement statement, PublisherSigningKey key) {
     return "signed %s/%s:%d (%s) with %s"
         .formatted(
             statement.owner(),

@@ -41,7 +41,8 @@ record VersionReleaseWatcher(
   private static final int VERSIONS = 100;
 
   /**
-   * Waits until the version is released, and returns it. If the replication rule requires a manual release, waits only until the version is ready.
+   * Waits until the version is released, and returns it. If the replication rule requires a manual
+   * release, waits only until the version is ready.
    *
    * @throws CommandFailure if the version cannot be released without a user's action
    */

@@ -42,7 +42,8 @@ public final class KeyLifecycleCommand extends ClientCommand {
                 KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
                 new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
             : client.call(route.of(keyId));
-    // When disabling or deleting a key, do not wait for an offline site. Only the site can change its key
+    // When disabling or deleting a key, do not wait for an offline site. Only the site can change
+    // its key
     // ring, so the request stays pending in the journal until the site is back.
     boolean withdraws = deletes || route.equals(KeyApi.DISABLE_KEY);
     OperationJson operation =

@@ -148,7 +148,9 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Waits until the given sites have reported their images after the restore. While a report is missing, imports leave a gap in the version numbers, to avoid reusing a number that only that site knows.
+   * Waits until the given sites have reported their images after the restore. While a report is
+   * missing, imports leave a gap in the version numbers, to avoid reusing a number that only that
+   * site knows.
    */
   private RestoreJson awaitSites(ApiClient client, List<RegionId> suspended)
       throws IOException, InterruptedException {

@@ -90,7 +90,7 @@ public final class RegionAddCommand extends ClientCommand {
           "With --recovery-key, take the last backup up to this time, as 2026-03-01T12:00:00Z.")
   private @Nullable Instant at;
 
-  private Optional<KeyRingHandover> handover = Optional.empty();
+  private Optional<ReencryptedKeyRing> handover = Optional.empty();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
@@ -137,9 +137,10 @@ public final class RegionAddCommand extends ClientCommand {
   }
 
   /**
-   * Decrypts the key ring's backup. Called first, so that a wrong key or a damaged backup fails the command before it changes anything.
+   * Decrypts the key ring's backup. Called first, so that a wrong key or a damaged backup fails the
+   * command before it changes anything.
    */
-  private Optional<KeyRingHandover> openBackup(ApiClient client, RegionId id)
+  private Optional<ReencryptedKeyRing> openBackup(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
     Optional<RecoveryKey> key = recoveryKey.read(input());
     if (key.isEmpty()) {
@@ -149,7 +150,7 @@ public final class RegionAddCommand extends ClientCommand {
       return Optional.empty();
     }
     var ring =
-        KeyRingHandover.of(BackupDownloader.of(client, key.get()), id, Optional.ofNullable(at));
+        ReencryptedKeyRing.of(BackupDownloader.of(client, key.get()), id, Optional.ofNullable(at));
     Instant storedAt = ring.source().storedAt();
     if (!ring.source().inUse() && !(replace && force)) {
       throw CommandFailure.refused(
@@ -175,7 +176,7 @@ public final class RegionAddCommand extends ClientCommand {
   private void replace(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
     var request =
-        new RegionApi.Replacement(Optional.of(force), handover.map(KeyRingHandover::ringId));
+        new RegionApi.Replacement(Optional.of(force), handover.map(ReencryptedKeyRing::ringId));
     OperationJson losses =
         new OperationWaiter(this, client).await(replaceWhenSilent(client, id, request));
     losses.lines().orElse(List.of()).forEach(this::note);
@@ -223,7 +224,9 @@ public final class RegionAddCommand extends ClientCommand {
       throws IOException, InterruptedException {
     var request =
         new SiteApi.NewJoinToken(
-            Optional.empty(), handover.map(KeyRingHandover::file), Optional.ofNullable(imagesOf));
+            Optional.empty(),
+            handover.map(ReencryptedKeyRing::file),
+            Optional.ofNullable(imagesOf));
     JoinTokenJson created = client.call(SiteApi.CREATE_JOIN_TOKEN.of(id), request);
     JoinTokenJson token = handover.map(ring -> ring.addTo(created)).orElse(created);
     note(

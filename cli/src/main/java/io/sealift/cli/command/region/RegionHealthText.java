@@ -48,7 +48,10 @@ public final class RegionHealthText {
     return name + (problem.isPresent() ? ", unavailable" : ", " + otherwise);
   }
 
-  /** Formats the free or total space of a region's store. Returns "unknown" if the region has no running agent. */
+  /**
+   * Formats the free or total space of a region's store. Returns "unknown" if the region has no
+   * running agent.
+   */
   public static String space(RegionJson region, long bytes) {
     if (region.agents() == 0) {
       return "unknown";

@@ -52,7 +52,9 @@ final class ImageVersionTable {
 
   /**
    * Creates the table for the versions of the given image names.
- * @param region if present, limits the table to this region, and to the versions that are present or pending there
+   *
+   * @param region if present, limits the table to this region, and to the versions that are present
+   *     or pending there
    */
   ImageVersionTable(List<NameJson> names, Optional<String> region) {
     this.names = List.copyOf(names);
@@ -71,7 +73,8 @@ final class ImageVersionTable {
   }
 
   /**
-   * Prints the table and its notes. If the table is too wide, shortens the labels. If that is not enough, merges the region columns into one.
+   * Prints the table and its notes. If the table is too wide, shortens the labels. If that is not
+   * enough, merges the region columns into one.
    */
   void print(CommandOutput printout, Instant now) {
     int columns = printout.columns();
@@ -104,7 +107,10 @@ final class ImageVersionTable {
     return row.version().label().orElse("");
   }
 
-  /** Builds the table with a column for each region, or with one summary column if {@code regions} is empty. */
+  /**
+   * Builds the table with a column for each region, or with one summary column if {@code regions}
+   * is empty.
+   */
   private TerminalTable table(List<String> regions, Instant now, int labelLength) {
     List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
     head.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
@@ -135,7 +141,10 @@ final class ImageVersionTable {
     return new TerminalTable(head, lines);
   }
 
-  /** Formats the version's stored size. One region's value is shown, because the size is nearly the same in all regions. */
+  /**
+   * Formats the version's stored size. One region's value is shown, because the size is nearly the
+   * same in all regions.
+   */
   private static String stored(Row row) {
     return row.copies().values().stream()
         .flatMap(copy -> copy.storedBytes().stream())

@@ -125,8 +125,9 @@ public class VersionStateCommand extends ClientCommand {
   }
 
   /**
-   * Handles a version that no longer exists: {@code withdraw} forbids importing its content again, and {@code release} lifts that ban. Returns false for other
-   * commands, or if the coordinator does not know the content.
+   * Handles a version that no longer exists: {@code withdraw} forbids importing its content again,
+   * and {@code release} lifts that ban. Returns false for other commands, or if the coordinator
+   * does not know the content.
    */
   private boolean changeDeleted(ApiClient client, String version)
       throws IOException, InterruptedException {

@@ -9,7 +9,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.NoCoordinatorException;
-import io.sealift.client.format.VmDiskWriter;
+import io.sealift.client.format.Qcow2FileWriter;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImagePool;
 import io.sealift.client.report.CommandFailure;
@@ -175,8 +175,8 @@ public final class DiskCreateCommand extends ClientCommand {
     UUID diskId = UUID.randomUUID();
     Optional<DiskPassphrase> secret =
         plain ? Optional.empty() : Optional.of(newKey(sites, image, diskId));
-    VmDiskWriter writer =
-        new VmDiskWriter(
+    Qcow2FileWriter writer =
+        new Qcow2FileWriter(
             DiskCreationTransaction.unfinished(file(number)),
             secret.map(DiskPassphrase::passphrase));
     if (socket == null) {
@@ -233,7 +233,7 @@ public final class DiskCreateCommand extends ClientCommand {
         .orElse("service");
   }
 
-  private void copy(SiteRequestRouter sites, ImageJson image, int number, VmDiskWriter writer)
+  private void copy(SiteRequestRouter sites, ImageJson image, int number, Qcow2FileWriter writer)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress();
         RemoteImagePool images =

@@ -7,7 +7,7 @@ import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.file.SidecarFile;
+import io.sealift.runtime.file.SidecarPath;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -38,7 +38,7 @@ final class DiskCreationTransaction implements AutoCloseable {
 
   /** Returns the temporary file into which a disk is written before it gets its final name. */
   static Path unfinished(Path disk) {
-    return SidecarFile.of(disk, ".creating");
+    return SidecarPath.of(disk, ".creating");
   }
 
   /**

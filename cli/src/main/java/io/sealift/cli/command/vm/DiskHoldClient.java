@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds and removes holds, which keep an image from being deleted while a linked disk on this machine needs it. A copied disk file needs its own hold. */
+/**
+ * Adds and removes holds, which keep an image from being deleted while a linked disk on this
+ * machine needs it. A copied disk file needs its own hold.
+ */
 record DiskHoldClient(ApiClient client) {
   /** Adds the disk's hold on its image. Idempotent. */
   HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
@@ -22,8 +25,9 @@ record DiskHoldClient(ApiClient client) {
   }
 
   /**
-   * Returns the holds on the disk's image that match the disk by id or by location (host and path). A matching hold may also belong to a
-   * copy of the file, or to an earlier file at that path. Empty if the image is not found.
+   * Returns the holds on the disk's image that match the disk by id or by location (host and path).
+   * A matching hold may also belong to a copy of the file, or to an earlier file at that path.
+   * Empty if the image is not found.
    */
   Optional<List<ImageHold>> of(VmDiskFile disk) throws IOException, InterruptedException {
     String place = placeOf(disk);

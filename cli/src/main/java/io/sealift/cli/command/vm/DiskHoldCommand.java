@@ -4,7 +4,7 @@ import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.ReadableImageLookup;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
-import io.sealift.client.format.VmDiskWriter;
+import io.sealift.client.format.Qcow2FileWriter;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJson.ImageHold;
@@ -50,8 +50,8 @@ public final class DiskHoldCommand extends ClientCommand {
   }
 
   /**
-   * Points the disk's backing file to the given NBD socket, and to the region's current image of the same version. Moves the disk's hold to that image. Safe to
-   * repeat after an interruption.
+   * Points the disk's backing file to the given NBD socket, and to the region's current image of
+   * the same version. Moves the disk's hold to that image. Safe to repeat after an interruption.
    */
   private VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
       throws IOException, InterruptedException, CommandFailure {
@@ -69,7 +69,7 @@ public final class DiskHoldCommand extends ClientCommand {
           "%s now has other bytes than those that %s was created from; nothing was changed"
               .formatted(disk.content().image(), disk.path()));
     }
-    new VmDiskWriter(disk.path(), disk.passphrase(hostSites(client)))
+    new Qcow2FileWriter(disk.path(), disk.passphrase(hostSites(client)))
         .relink(BackingFile.at(socket, image, number).export());
     VmDiskFile moved = disk.moveTo(image);
     if (!moved.content().imageId().equals(disk.content().imageId())) {

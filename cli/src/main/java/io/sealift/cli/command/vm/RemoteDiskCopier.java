@@ -1,7 +1,7 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.client.format.VmDiskWriter;
+import io.sealift.client.format.Qcow2FileWriter;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.SingleClientNbdServer;
 import io.sealift.client.remote.RemoteDisk;
@@ -26,7 +26,7 @@ final class RemoteDiskCopier implements FileDisk.SparseFile {
     this.disk = disk;
   }
 
-  void writeTo(VmDiskWriter writer, TransferProgress progress)
+  void writeTo(Qcow2FileWriter writer, TransferProgress progress)
       throws IOException, InterruptedException, FailureException {
     long total = dataBytes();
     try (SingleClientNbdServer server = new SingleClientNbdServer(this)) {

@@ -12,12 +12,12 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.UnknownFields;
+import io.sealift.protocol.message.UnknownFieldPreserver;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskKey;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.file.SidecarFile;
+import io.sealift.runtime.file.SidecarPath;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +66,7 @@ record VmDiskFile(Path path, KeyFile content) {
   }
 
   static Path keyFileOf(Path disk) {
-    return SidecarFile.of(disk, ".key");
+    return SidecarPath.of(disk, ".key");
   }
 
   /** Reads the key file of a disk. The disk itself may be missing or unreadable. */
@@ -112,7 +112,7 @@ record VmDiskFile(Path path, KeyFile content) {
             content.wrapped());
     Path file = keyFileOf(path);
     // Keep unknown fields: a newer Sealift may need them to open the disk.
-    AtomicFile.writePrivate(file, UnknownFields.keep(Files.readAllBytes(file), moved));
+    AtomicFile.writePrivate(file, UnknownFieldPreserver.keep(Files.readAllBytes(file), moved));
     return new VmDiskFile(path, moved);
   }
 
@@ -121,7 +121,10 @@ record VmDiskFile(Path path, KeyFile content) {
     return Directories.of(path).toRealPath().resolve(path.getFileName());
   }
 
-  /** Whether the disk has a backing file. Reads the file without locking it, so this is safe while a VM is running. */
+  /**
+   * Whether the disk has a backing file. Reads the file without locking it, so this is safe while a
+   * VM is running.
+   */
   boolean isLinked() throws IOException, CommandFailure {
     // The qcow2 header begins with the magic number, the version and the offset of the backing
     // file's

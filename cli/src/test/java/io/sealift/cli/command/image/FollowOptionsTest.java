@@ -3,7 +3,7 @@ package io.sealift.cli.command.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.client.follow.FollowConfig;
+import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.report.CommandFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 final class FollowOptionsTest {
-  private static FollowConfig entry(String... more) throws Exception {
+  private static ImageFollowConfig entry(String... more) throws Exception {
     List<String> words = new ArrayList<>(List.of("--region=south", "--into=proxmox:local-lvm"));
     words.addAll(List.of(more));
     return parse(words);
   }
 
-  private static FollowConfig parse(List<String> words) throws Exception {
+  private static ImageFollowConfig parse(List<String> words) throws Exception {
     return CommandLine.populateCommand(new FollowOptions(), words.toArray(String[]::new))
         .entry("web", Map.of());
   }
@@ -32,7 +32,8 @@ final class FollowOptionsTest {
   void aFileOfKeysIsFoundFromWhereTheUserTypes(@TempDir Path directory) throws Exception {
     Path keys = Files.createFile(directory.resolve("key.pub"));
 
-    FollowConfig entry = entry("--set=sshkeys=" + Path.of("").toAbsolutePath().relativize(keys));
+    ImageFollowConfig entry =
+        entry("--set=sshkeys=" + Path.of("").toAbsolutePath().relativize(keys));
 
     assertThat(entry.settings()).containsEntry("sshkeys", keys.toString());
   }
@@ -47,7 +48,7 @@ final class FollowOptionsTest {
 
   @Test
   void theTimerGetsEachOption() throws Exception {
-    FollowConfig typed =
+    ImageFollowConfig typed =
         entry(
             "--bus=sata",
             "--disk-reserve=3GiB",
@@ -61,7 +62,7 @@ final class FollowOptionsTest {
 
   @Test
   void aRepeatedCommandChangesOnlyTheOptionsThatItNames() throws Exception {
-    FollowConfig saved = entry("--keep=4", "--bus=sata", "--set=memory=4096", "--set=cores=2");
+    ImageFollowConfig saved = entry("--keep=4", "--bus=sata", "--set=memory=4096", "--set=cores=2");
     FollowOptions typed =
         CommandLine.populateCommand(new FollowOptions(), "--disk-reserve=1MiB", "--set=cores=");
 

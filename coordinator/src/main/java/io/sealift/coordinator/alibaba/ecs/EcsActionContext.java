@@ -102,7 +102,10 @@ public record EcsActionContext(
         .orElseThrow(() -> unknown);
   }
 
-  /** Returns an identifier for a paged listing, so that its page tokens cannot be used with another listing. */
+  /**
+   * Returns an identifier for a paged listing, so that its page tokens cannot be used with another
+   * listing.
+   */
   static String listOf(String what, AccountId account, RegionId region) {
     return String.join("/", what, account.value(), region.value());
   }

@@ -4,9 +4,9 @@ import static io.sealift.coordinator.alibaba.ecs.SearchConditions.notFound;
 
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
@@ -184,7 +184,7 @@ final class ImageFilter {
   }
 
   private static Traits traitsOf(ClusterState state, Image image) {
-    return ImageProfile.of(state, image.imageId()).traits();
+    return ExtendedImageAttributes.of(state, image.imageId()).traits();
   }
 
   private void times(RpcParameters given) {

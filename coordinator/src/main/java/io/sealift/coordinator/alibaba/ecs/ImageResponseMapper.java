@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
@@ -48,7 +48,7 @@ record ImageResponseMapper(
 
   ResponseFields of(Image found) {
     Image image = found.seenBy(viewer);
-    ImageProfile profile = ImageProfile.of(state, image.imageId());
+    ExtendedImageAttributes profile = ExtendedImageAttributes.of(state, image.imageId());
     Traits traits = profile.traits();
     Optional<TargetProgress> making = making(image);
     int percent = percent(image, making);

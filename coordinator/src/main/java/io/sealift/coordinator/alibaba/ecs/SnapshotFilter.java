@@ -7,7 +7,7 @@ import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.SnapshotIndex;
 import io.sealift.model.AccountId;
@@ -85,8 +85,8 @@ final class SnapshotFilter {
     tests.noneIf(given.text("InstanceId").isPresent());
   }
 
-  private static SnapshotProfile profile(ClusterState state, Snapshot snapshot) {
-    return SnapshotProfile.of(state, snapshot.snapshotId());
+  private static SnapshotAttributes profile(ClusterState state, Snapshot snapshot) {
+    return SnapshotAttributes.of(state, snapshot.snapshotId());
   }
 
   private void kinds(RpcParameters given) {

@@ -6,7 +6,7 @@ import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -36,7 +36,7 @@ record SnapshotResponseMapper(ClusterState state, ProgressAggregator progress, I
   }
 
   ResponseFields of(Snapshot snapshot) {
-    SnapshotProfile profile = SnapshotProfile.of(state, snapshot.snapshotId());
+    SnapshotAttributes profile = SnapshotAttributes.of(state, snapshot.snapshotId());
     Optional<TargetProgress> making = making(snapshot);
     boolean done = snapshot.status() == Snapshot.Status.AVAILABLE;
     boolean encrypted = SnapshotActions.isEncrypted(snapshot);

@@ -12,7 +12,7 @@ import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
 import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.RegionId;
@@ -78,7 +78,8 @@ record TagActions(EcsActionContext services) {
     }
 
     /**
-     * Looks up the resources by the query's ids. If the query has no ids, returns {@code own}, which lists all of the account's resources in the region.
+     * Looks up the resources by the query's ids. If the query has no ids, returns {@code own},
+     * which lists all of the account's resources in the region.
      */
     <E> Stream<E> of(List<E> own, Function<String, Optional<E>> find) {
       return ids.isEmpty()
@@ -299,7 +300,7 @@ record TagActions(EcsActionContext services) {
         .of(state.snapshots().newest(call.account(), wanted.region()), state::snapshot)
         .filter(snapshot -> snapshot.account().equals(call.account()))
         .filter(snapshot -> snapshot.region().equals(wanted.region()))
-        .map(snapshot -> SnapshotProfile.of(state, snapshot.snapshotId()))
+        .map(snapshot -> SnapshotAttributes.of(state, snapshot.snapshotId()))
         .flatMap(
             profile ->
                 wanted.of(profile.snapshotId().value(), profile.resourceGroup(), profile.tags()));
@@ -321,7 +322,8 @@ record TagActions(EcsActionContext services) {
             given.required("ResourceGroupId")));
   }
 
-  // The error for an unknown region. The action has no code for that case, so it reports that the region has no resource groups.
+  // The error for an unknown region. The action has no code for that case, so it reports that the
+  // region has no resource groups.
   private static RpcException noGroups() {
     return new RpcException(
         403,

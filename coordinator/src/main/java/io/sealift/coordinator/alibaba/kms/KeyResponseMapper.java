@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.kms;
 
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
@@ -18,7 +18,7 @@ final class KeyResponseMapper {
 
   private KeyResponseMapper() {}
 
-  static ResponseFields metadata(KeyDescription key, KeyProfile profile) {
+  static ResponseFields metadata(KeyDescription key, KeyAttributes profile) {
     String owner = key.owner().map(AccountId::value).orElse("");
     ResponseFields fields =
         new ResponseFields()

@@ -12,7 +12,7 @@ import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.rules.RequestFieldValidator;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.StrictJson;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ record KeyTagActions(KmsActionContext services) {
 
   private Map<String, String> tags(RpcCall call, String id) {
     KeyDescription key = services.key(call, id);
-    return services.read(state -> KeyProfile.of(state, key.keyId()).tags());
+    return services.read(state -> KeyAttributes.of(state, key.keyId()).tags());
   }
 
   private static List<String> tagKeys(RpcParameters given) {

@@ -9,9 +9,9 @@ import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
@@ -109,7 +109,7 @@ public record KmsActionContext(
    */
   KeyDescription key(RpcCall call, String id) {
     Optional<RegionId> region = namedRegion(call);
-    return view.read(state -> new AccountResources(state, call.account()).key(id))
+    return view.read(state -> new AccountScopedLookup(state, call.account()).key(id))
         .filter(key -> region.isEmpty() || region.get().equals(key.region()))
         .orElseThrow(KmsActionContext::noKey);
   }
@@ -131,7 +131,8 @@ public record KmsActionContext(
                     .find(KeyAlias.class, aliasKey)
                     .flatMap(
                         alias ->
-                            new AccountResources(state, call.account()).key(alias.keyId().value())))
+                            new AccountScopedLookup(state, call.account())
+                                .key(alias.keyId().value())))
         .orElseThrow(
             () ->
                 new RpcException(
@@ -139,7 +140,8 @@ public record KmsActionContext(
   }
 
   ResponseFields metadata(KeyDescription key) {
-    return KeyResponseMapper.metadata(key, view.read(state -> KeyProfile.of(state, key.keyId())));
+    return KeyResponseMapper.metadata(
+        key, view.read(state -> KeyAttributes.of(state, key.keyId())));
   }
 
   static RpcException noKey() {

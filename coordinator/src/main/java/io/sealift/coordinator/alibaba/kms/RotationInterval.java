@@ -4,7 +4,7 @@ import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.model.KeyId;
 import io.sealift.protocol.message.KeyRotation;
 import java.util.Optional;
@@ -45,18 +45,20 @@ final class RotationInterval {
   }
 
   /**
-   * Returns a rotation interval in the client's original spelling, because Terraform would report any other spelling as a change.
+   * Returns a rotation interval in the client's original spelling, because Terraform would report
+   * any other spelling as a change.
    */
-  static String text(long seconds, KeyProfile profile) {
+  static String text(long seconds, KeyAttributes profile) {
     return profile.intervalText().filter(text -> seconds(text) == seconds).orElse(seconds + "s");
   }
 
   /**
    * Stores the client's spelling of the rotation interval (such as {@code 365d}) with the key, so
-   * that later responses repeat it. Does nothing if responses already use that spelling. Returns the key's id.
+   * that later responses repeat it. Does nothing if responses already use that spelling. Returns
+   * the key's id.
    */
   static CompletionStage<String> keepText(KmsActionContext services, RpcCall call, String keyId) {
-    KeyProfile profile = services.read(state -> KeyProfile.of(state, new KeyId(keyId)));
+    KeyAttributes profile = services.read(state -> KeyAttributes.of(state, new KeyId(keyId)));
     Optional<String> other =
         call.parameters()
             .text(INTERVAL)

@@ -101,7 +101,10 @@ public final class ActionSpec {
     return this;
   }
 
-  /** Declares a parameter that is accepted but ignored. If {@code words} is not empty, the value must be one of those words. */
+  /**
+   * Declares a parameter that is accepted but ignored. If {@code words} is not empty, the value
+   * must be one of those words.
+   */
   public ActionSpec ignored(String parameter, String why, String... words) {
     return add(new ParameterRule(parameter, new Ignored(Set.of(words)), why));
   }

@@ -24,7 +24,8 @@ public record PageToken(Instant at, String id) implements Comparable<PageToken> 
       Comparator.comparing(PageToken::at).reversed().thenComparing(PageToken::id);
   private static final int SUM_DIGITS = 16;
 
-  // The maximum length of an encoded token. It has room for a resource id plus a tag key of 128 three-byte characters.
+  // The maximum length of an encoded token. It has room for a resource id plus a tag key of 128
+  // three-byte characters.
   private static final int MAX_TOKEN = 1024;
 
   @Override

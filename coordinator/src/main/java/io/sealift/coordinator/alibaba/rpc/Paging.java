@@ -17,7 +17,10 @@ public final class Paging {
    * @param head the response fields that describe the page
    */
   public record Page<T>(List<T> items, ResponseFields head) {
-    /** Builds the response for this page. Each item is converted by {@code shown}, and the list is nested under the two given field names: {@code "names":{"name":[…]}}. */
+    /**
+     * Builds the response for this page. Each item is converted by {@code shown}, and the list is
+     * nested under the two given field names: {@code "names":{"name":[…]}}.
+     */
     public ResponseFields list(String names, String name, Function<T, ResponseFields> shown) {
       return head.list(names, name, items.stream().map(shown));
     }

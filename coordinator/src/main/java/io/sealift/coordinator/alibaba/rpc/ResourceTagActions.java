@@ -13,7 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The actions {@code TagResources}, {@code UntagResources} and {@code ListTagResources}, shared by Alibaba Cloud's KMS and ROS APIs.
+ * The actions {@code TagResources}, {@code UntagResources} and {@code ListTagResources}, shared by
+ * Alibaba Cloud's KMS and ROS APIs.
  *
  * @param type the value of {@code ResourceType}
  * @param tagsOf returns the tags of a resource; throws if the caller has no such resource

@@ -46,7 +46,9 @@ public final class ResponseFields {
     return this;
   }
 
-  /** Adds a list of objects, nested under the two given field names: {@code "names":{"name":[…]}}. */
+  /**
+   * Adds a list of objects, nested under the two given field names: {@code "names":{"name":[…]}}.
+   */
   public ResponseFields list(String names, String name, Stream<ResponseFields> items) {
     ArrayNode list = node.putObject(names).putArray(name);
     items.forEach(item -> list.add(item.node));

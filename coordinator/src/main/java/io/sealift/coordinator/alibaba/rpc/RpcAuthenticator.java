@@ -1,10 +1,10 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.coordinator.account.Authentication;
-import io.sealift.coordinator.account.Authentication.SignatureInfo;
+import io.sealift.coordinator.account.AuthenticationResult;
+import io.sealift.coordinator.account.AuthenticationResult.SignatureInfo;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.LegacySignaturePolicy;
-import io.sealift.coordinator.account.SignatureDate;
+import io.sealift.coordinator.account.SignatureDateParser;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.Acs3Signature;
@@ -42,12 +42,12 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
   private static final Set<String> SIGNED_HEADERS = Set.of("x-acs-action", "x-acs-version");
 
   /** Authenticates the sender. Refuses a request that this coordinator has accepted before. */
-  Authentication authenticate(RpcRequest request, Instant now) {
+  AuthenticationResult authenticate(RpcRequest request, Instant now) {
     return request.isHeaderSigned() ? byHeaders(request, now) : byParameters(request, now);
   }
 
-  private Authentication byHeaders(RpcRequest request, Instant now) {
-    Authentication authentication =
+  private AuthenticationResult byHeaders(RpcRequest request, Instant now) {
+    AuthenticationResult authentication =
         explained(
             () -> authenticator.authenticate(request.head(), SIGNED_HEADERS, now),
             () -> stringToSign(request));
@@ -63,7 +63,7 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
     return Acs3Signature.stringToSign(Acs3Signature.canonicalRequest(request.head(), signed));
   }
 
-  private Authentication byParameters(RpcRequest request, Instant now) {
+  private AuthenticationResult byParameters(RpcRequest request, Instant now) {
     if (oldSignature == LegacySignaturePolicy.REFUSED) {
       throw new RpcException(
           400, "IncompleteSignature", "This service takes the signature ACS3-HMAC-SHA256 only.");
@@ -81,13 +81,13 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
           400, "UnsupportedParameter", "Bearer and security tokens are not supported.");
     }
     Instant date =
-        SignatureDate.parse(timestamp)
+        SignatureDateParser.parse(timestamp)
             .orElseThrow(
                 () ->
                     new RpcException(
                         400,
                         "IllegalTimestamp",
-                        "The input parameter \"Timestamp\" " + SignatureDate.FORM + "."));
+                        "The input parameter \"Timestamp\" " + SignatureDateParser.FORM + "."));
     List<Map.Entry<String, String>> pairs = request.pairs();
     String method = request.head().method();
     Set<String> strings = new LinkedHashSet<>();
@@ -110,8 +110,8 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
    * Runs a signature check. If the signature is wrong, adds the server's string to sign to the
    * error, so that clients can compare it with the string that they signed.
    */
-  private static Authentication explained(
-      Supplier<Authentication> check, Supplier<String> stringToSign) {
+  private static AuthenticationResult explained(
+      Supplier<AuthenticationResult> check, Supplier<String> stringToSign) {
     try {
       return check.get();
     } catch (RefusedException e) {

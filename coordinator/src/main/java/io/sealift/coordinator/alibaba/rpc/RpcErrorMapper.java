@@ -2,7 +2,7 @@ package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
-import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.ClasspathResources;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +58,7 @@ public final class RpcErrorMapper {
 
   private static Map<String, Template> read() {
     Map<String, Template> table = new HashMap<>();
-    for (String line : Resources.text(RpcErrorMapper.class, FILE).split("\n", -1)) {
+    for (String line : ClasspathResources.text(RpcErrorMapper.class, FILE).split("\n", -1)) {
       if (!line.isBlank() && !line.startsWith("#")) {
         add(table, line);
       }

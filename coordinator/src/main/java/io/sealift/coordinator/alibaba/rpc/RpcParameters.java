@@ -146,7 +146,10 @@ public final class RpcParameters {
     return found.values().stream().map(RpcParameters::new).toList();
   }
 
-  /** Parses a parameter as a JSON array of strings, and throws {@code otherwise} if it is malformed. The caller must limit the number of elements. */
+  /**
+   * Parses a parameter as a JSON array of strings, and throws {@code otherwise} if it is malformed.
+   * The caller must limit the number of elements.
+   */
   public List<String> jsonList(String name, RpcException otherwise) {
     Optional<String> text = text(name);
     if (text.isEmpty()) {

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An RPC request as it was received. Its parameters are decoded only once, so the signature check and the action see the same values.
+ * An RPC request as it was received. Its parameters are decoded only once, so the signature check
+ * and the action see the same values.
  *
  * @param host the host name that the client used
  * @param head the data covered by a header-based signature, including the query parameters

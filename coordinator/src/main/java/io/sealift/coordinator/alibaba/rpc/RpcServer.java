@@ -1,11 +1,11 @@
 package io.sealift.coordinator.alibaba.rpc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.account.Authentication;
+import io.sealift.coordinator.account.AuthenticationResult;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.BodyLimits.RequestLimit;
-import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.audit.RequestAuditRecorder;
 import io.sealift.coordinator.http.HttpExchange;
 import io.sealift.coordinator.http.RequestHead;
 import io.sealift.coordinator.http.RequestHead.BodyFormat;
@@ -83,7 +83,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
   }
 
   private CompletionStage<Response> run(
-      HttpExchange exchange, RpcRequest request, Executor workers, RequestAudit audit) {
+      HttpExchange exchange, RpcRequest request, Executor workers, RequestAuditRecorder audit) {
     if (request.action().isEmpty()) {
       throw RpcException.missing("Action");
     }
@@ -91,7 +91,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
       throw RpcException.missing("Version");
     }
     audit.setClaimedKey(request.claimedKey());
-    Authentication caller =
+    AuthenticationResult caller =
         pipeline.authenticate(exchange, audit, now -> authenticator.authenticate(request, now));
     ActionSpec spec = actions.require(request.version(), request.action());
 
@@ -123,12 +123,13 @@ public final class RpcServer implements Handler<HttpServerRequest> {
       RpcRequest request,
       String action,
       ObjectNode fields,
-      RequestAudit audit) {
+      RequestAuditRecorder audit) {
     audit.addIds(fields);
     return RpcResponses.success(exchange, request, action, fields);
   }
 
-  private static void requireMay(CallerIdentity identity, ActionSpec spec, RequestAudit audit) {
+  private static void requireMay(
+      CallerIdentity identity, ActionSpec spec, RequestAuditRecorder audit) {
     if (spec.access() == Access.CHANGE && !identity.mayChange()) {
       audit.deny();
       throw spec.forbidden();

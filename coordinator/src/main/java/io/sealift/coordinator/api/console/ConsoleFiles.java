@@ -2,7 +2,7 @@ package io.sealift.coordinator.api.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.ClasspathResources;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -187,7 +187,7 @@ final class ConsoleFiles {
   }
 
   private static byte[] read(String resource) {
-    return Resources.bytes(ConsoleFiles.class, resource);
+    return ClasspathResources.bytes(ConsoleFiles.class, resource);
   }
 
   /** Finds a file by name. An empty name means the start page. */

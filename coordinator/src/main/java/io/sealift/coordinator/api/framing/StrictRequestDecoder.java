@@ -15,8 +15,10 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 
 /**
- * Prevents request smuggling by refusing requests with ambiguous framing. These are requests with folded lines or tabs in the head (which the HTTP library silently normalises), or with a transfer encoding other than {@code chunked}. The server answers with status 400
- * and closes the connection.
+ * Prevents request smuggling by refusing requests with ambiguous framing. These are requests with
+ * folded lines or tabs in the head (which the HTTP library silently normalises), or with a transfer
+ * encoding other than {@code chunked}. The server answers with status 400 and closes the
+ * connection.
  *
  * <p>Confined to its connection's event loop.
  */
@@ -39,7 +41,8 @@ public final class StrictRequestDecoder extends VertxHttpRequestDecoder {
         .replace(VertxHttpRequestDecoder.class, null, new StrictRequestDecoder(config));
   }
 
-  // Each call decodes either header bytes or body bytes, never both, because the superclass returns at the boundary between them.
+  // Each call decodes either header bytes or body bytes, never both, because the superclass returns
+  // at the boundary between them.
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> decoded)
       throws Exception {

@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.account.AccessKeyFactory;
+import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.AccessKeyUseTracker;
-import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
@@ -16,7 +16,7 @@ import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.ClusterStateReplica;
-import io.sealift.coordinator.rules.AccessKeyResources;
+import io.sealift.coordinator.rules.AccessKeyImportsAndHolds;
 import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -106,7 +106,7 @@ public record AccountsResource(
   /** Creates an account with its first access key. */
   private CompletionStage<Response> createAccount(RestCall call) {
     call.requireAdministrator();
-    Permissions.requireNoLaterExpiry(call.identity(), Optional.empty());
+    AccessKeyRestrictions.requireNoLaterExpiry(call.identity(), Optional.empty());
     NewAccount body = call.body(NewAccount.class);
     AccessKeyFactory.GeneratedKey minted = mint.create();
     NewAccessKey shown = shown(call, body.accountId(), minted.key(), Optional.empty());
@@ -120,7 +120,8 @@ public record AccountsResource(
   }
 
   /**
-   * Builds the response that reveals a new access key's secret. Runs before the key is saved, so that a failure here cannot leave a saved key with an undelivered secret.
+   * Builds the response that reveals a new access key's secret. Runs before the key is saved, so
+   * that a failure here cannot leave a saved key with an undelivered secret.
    */
   private NewAccessKey shown(
       RestCall call, String account, AccessKey key, Optional<AccountId> producer) {
@@ -140,7 +141,7 @@ public record AccountsResource(
     if (body.expiresInSeconds().filter(seconds -> seconds < 1).isPresent()) {
       throw RefusedException.invalid("expiresInSeconds", "must be at least 1");
     }
-    Permissions.requireNoLaterExpiry(call.identity(), expiresAt);
+    AccessKeyRestrictions.requireNoLaterExpiry(call.identity(), expiresAt);
     call.audit().addValue("allow", body.allow().map(KeyPermission::name).orElse("ALL"));
     body.regions()
         .orElse(List.of())
@@ -233,7 +234,7 @@ public record AccountsResource(
 
   private static List<ImportedVersion> imported(ClusterState state, String account, String key) {
     Map<ImageNameId, Map<VersionId, VersionId>> repeats = new HashMap<>();
-    return new AccessKeyResources(state, new AccountId(account), key)
+    return new AccessKeyImportsAndHolds(state, new AccountId(account), key)
         .versions()
         .filter(version -> !version.has(Version.Status.WITHDRAWN))
         .map(Version::id)

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  * The REST endpoints for backups and the recovery key. The secret recovery key itself is never
  * sent. Only for administrators.
  */
-public record BackupsResource(ClusterBackups backups) {
+public record BackupsResource(ClusterBackupService backups) {
   private static final int PIECE_BYTES = 512 << 10;
 
   public void addTo(Routes routes) {
@@ -84,7 +84,8 @@ public record BackupsResource(ClusterBackups backups) {
   }
 
   /**
-   * Sets the cluster's public recovery key. A replacement key must be signed by the current key. The request is idempotent.
+   * Sets the cluster's public recovery key. A replacement key must be signed by the current key.
+   * The request is idempotent.
    */
   private CompletionStage<Response> setRecoveryKey(RestCall call) {
     call.requireAdministrator();

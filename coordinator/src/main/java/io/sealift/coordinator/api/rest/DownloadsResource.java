@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The REST endpoints that issue tickets for reading an image's disks from an agent. The caller must own the image or have received a share of it. */
+/**
+ * The REST endpoints that issue tickets for reading an image's disks from an agent. The caller must
+ * own the image or have received a share of it.
+ */
 public record DownloadsResource(TransferTicketIssuer offers) {
   private static final String ID = "imageId";
 
@@ -35,7 +38,8 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Returns a ticket for each disk of an image that the caller owns or that is shared with the caller. Agents accept tickets for 30 minutes.
+   * Returns a ticket for each disk of an image that the caller owns or that is shared with the
+   * caller. Agents accept tickets for 30 minutes.
    */
   private CompletionStage<Response> downloadImage(RestCall call) {
     call.requireNoBody();
@@ -44,7 +48,8 @@ public record DownloadsResource(TransferTicketIssuer offers) {
         call.read(
             state -> {
               Image image = visible(state, call, id);
-              // Skip the usability check if the caller is redirected to another copy, which happens after the caller has reported corrupt data from this one.
+              // Skip the usability check if the caller is redirected to another copy, which happens
+              // after the caller has reported corrupt data from this one.
               if (trusted(state, call, image).equals(image)) {
                 ImageUsabilityValidator.require(state, image);
               }
@@ -73,7 +78,9 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Reports that a region has sent bytes that do not match the digest. Later reads with your access key use another copy of the image, if there is one. The region checks the disk, and a problem is shown to the image's owner.
+   * Reports that a region has sent bytes that do not match the digest. Later reads with your access
+   * key use another copy of the image, if there is one. The region checks the disk, and a problem
+   * is shown to the image's owner.
    */
   private CompletionStage<Response> reportMismatch(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);

@@ -6,7 +6,7 @@ import io.sealift.coordinator.http.Routes;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.StatusJson;
-import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.ClasspathResources;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  */
 public record HealthAndOpenApiResource(Supplier<Optional<String>> whyNotReady) {
   private static final String DOCUMENT =
-      Resources.text(HealthAndOpenApiResource.class, "openapi.json");
+      ClasspathResources.text(HealthAndOpenApiResource.class, "openapi.json");
 
   public void addTo(Routes routes) {
     routes

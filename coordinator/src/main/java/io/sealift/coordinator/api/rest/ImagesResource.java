@@ -14,8 +14,8 @@ import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ImageQuery;
-import io.sealift.coordinator.query.ListPage;
-import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.query.PageRequest;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.ImageApi;
@@ -57,7 +57,7 @@ public record ImagesResource(CatalogReader catalog) {
   private Response listImages(RestCall call) {
     ImageQuery query = call.query(ImageQuery.class);
     Instant now = call.now();
-    ListPage.Slice<ImageJson> images =
+    PageRequest.Slice<ImageJson> images =
         call.read(
             state -> catalog.images(state, call.account(), call.identity().scope(), query, now));
     return Response.ok(new ImagesJson(images.shown(), images.total()));
@@ -74,7 +74,7 @@ public record ImagesResource(CatalogReader catalog) {
             body.description(),
             body.resourceGroup(),
             body.tags().orElse(Map.of()),
-            ImageProfile.Traits.NONE,
+            ExtendedImageAttributes.Traits.NONE,
             body.requestToken());
     return call.send(
         new CreateImage(request), image -> Response.ok(new ImageCreated(new ImageId(image))));
@@ -126,7 +126,8 @@ public record ImagesResource(CatalogReader catalog) {
   }
 
   /**
-   * Repairs a damaged or lost image from a healthy copy. If a repair is already running, returns that repair.
+   * Repairs a damaged or lost image from a healthy copy. If a repair is already running, returns
+   * that repair.
    */
   private CompletionStage<Response> repairImage(RestCall call) {
     return call.send(

@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.CallerIdentity;
-import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.CompleteImport;
 import io.sealift.coordinator.command.Command.SubmitImport;
@@ -14,7 +14,7 @@ import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.ImportVersionMatcher;
 import io.sealift.coordinator.rules.QuotaValidator;
-import io.sealift.coordinator.rules.SeedKeyPermissions;
+import io.sealift.coordinator.rules.SeedKeyRestrictions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -76,7 +76,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
     ImportRequest request = call.body(ImportRequest.class);
     call.services()
         .view()
-        .visit(state -> Permissions.requireImport(state, call.identity(), request));
+        .visit(state -> AccessKeyRestrictions.requireImport(state, call.identity(), request));
     Command submit = new SubmitImport(request, Optional.of(call.identity().accessKeyId()));
     return call.services()
         .commands()
@@ -91,14 +91,14 @@ public record ImportsResource(TransferTicketIssuer offers) {
     ImportRequest request = call.body(ImportRequest.class);
     call.services()
         .view()
-        .visit(state -> Permissions.requireImport(state, call.identity(), request));
+        .visit(state -> AccessKeyRestrictions.requireImport(state, call.identity(), request));
     return completedFuture(Response.ok(call.read(state -> check(state, call, request))));
   }
 
   private static ImportAnswer check(ClusterState state, RestCall call, ImportRequest request) {
     var comparison =
         new ImportVersionMatcher(state, call.account(), request, call.identity()::covers);
-    return SeedKeyPermissions.of(state, call.account(), call.identity().scope())
+    return SeedKeyRestrictions.of(state, call.account(), call.identity().scope())
         .map(key -> comparison.answer(key.verdict(request)))
         .orElseGet(comparison::check);
   }

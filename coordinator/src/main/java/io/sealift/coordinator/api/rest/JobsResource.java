@@ -13,7 +13,7 @@ import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobQuery;
 import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.query.ListPage;
+import io.sealift.coordinator.query.PageRequest;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -42,7 +42,7 @@ import java.util.function.Predicate;
 
 /** The REST endpoints under {@code /v1/jobs}, which create, show and control jobs. */
 public record JobsResource(
-    CompletionWaiter ends, JobLookup jobs, DryRun dryRun, DryRunKeyChecks keyTrials) {
+    CompletionWaiter ends, JobLookup jobs, CopyDryRunChecker dryRun, DryRunKeyChecks keyTrials) {
   private static final String ID = "jobId";
 
   public void addTo(Routes routes) {
@@ -66,7 +66,7 @@ public record JobsResource(
   private Response listJobs(RestCall call) {
     JobQuery query = call.query(JobQuery.class);
     call.requireListAccess(query.allAccounts());
-    ListPage.Slice<JobJson> found = jobs.jobs(call.account(), query);
+    PageRequest.Slice<JobJson> found = jobs.jobs(call.account(), query);
     return Response.ok(new JobsJson(found.shown(), found.total()));
   }
 
@@ -89,7 +89,10 @@ public record JobsResource(
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  /** Copies an image or a snapshot to one or more regions. A dry run only checks the request, and returns status 200. */
+  /**
+   * Copies an image or a snapshot to one or more regions. A dry run only checks the request, and
+   * returns status 200.
+   */
   private CompletionStage<Response> createJob(RestCall call) {
     CopyRequest request = call.body(CopyRequest.class);
     if (request.dryRun().orElse(false)) {
@@ -146,7 +149,8 @@ public record JobsResource(
   }
 
   /**
-   * Streams the job's state as server-sent events: at each change, and at least once a second. The stream closes after it has sent the job's final state.
+   * Streams the job's state as server-sent events: at each change, and at least once a second. The
+   * stream closes after it has sent the job's final state.
    */
   private Response followJob(RestCall call) {
     CopyJobId id = jobId(call);

@@ -2,9 +2,9 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.AuthFailureLimiter;
-import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
@@ -58,7 +58,7 @@ public record JoinResource(
     ClusterCertificates certificates,
     RegionReader regions,
     AuthFailureLimiter refusals,
-    ClusterBackups backups,
+    ClusterBackupService backups,
     AccessKeyFactory mint) {
   /**
    * The body limit of the request that creates a join token. That request may carry a key ring
@@ -143,7 +143,8 @@ public record JoinResource(
   }
 
   /**
-   * Returns the id of the access key that was issued for this join token. Returns empty if that key is missing or disabled, or if {@code login} matches neither the key's id nor its secret.
+   * Returns the id of the access key that was issued for this join token. Returns empty if that key
+   * is missing or disabled, or if {@code login} matches neither the key's id nor its secret.
    */
   private Optional<String> accessKeyId(
       RestCall call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
@@ -162,7 +163,7 @@ public record JoinResource(
    * impersonate a broker or a coordinator.
    */
   private String sign(RestCall call, JoinTokens tokens, PublicKey key) {
-    AuthoritySettings own = certificates.requireAuthority();
+    CertificateAuthoritySettings own = certificates.requireAuthority();
     // If the local clock is behind the last time confirmed in the journal, date the certificate by
     // the journal. Otherwise the certificate could
     // be expired once the clock is corrected.
@@ -231,7 +232,10 @@ public record JoinResource(
         new CertificatesJson(certificates.authority().isPresent(), certificates.list()));
   }
 
-  /** Returns the certificates of the cluster's certificate authority. A new site verifies them against its join token. */
+  /**
+   * Returns the certificates of the cluster's certificate authority. A new site verifies them
+   * against its join token.
+   */
   private Response getAuthority(RestCall call) {
     return Response.ok(
         new AuthorityJson(

@@ -7,7 +7,7 @@ import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.JobArchive;
-import io.sealift.coordinator.query.ListPage;
+import io.sealift.coordinator.query.PageRequest;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -26,7 +26,7 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
   /**
    * @param allAccounts selects the operations of all accounts; only for administrators
    */
-  record OperationQuery(Optional<Boolean> allAccounts, @JsonUnwrapped ListPage page) {}
+  record OperationQuery(Optional<Boolean> allAccounts, @JsonUnwrapped PageRequest page) {}
 
   public void addTo(Routes routes) {
     routes
@@ -41,7 +41,7 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
     Optional<AccountId> owner =
         query.allAccounts().orElse(false) ? Optional.empty() : Optional.of(call.account());
     call.requireListAccess(query.allAccounts());
-    ListPage.Slice<OperationJson> found =
+    PageRequest.Slice<OperationJson> found =
         call.read(state -> catalog.runningOperations(state, owner, query.page(), call.now()));
     return Response.ok(new OperationsJson(found.shown(), found.total()));
   }

@@ -17,7 +17,8 @@ import java.util.concurrent.CompletionStage;
 public final class QuotasResource {
 
   /**
-   * @param account the account to show. By default, administrators see all accounts, and other callers see their own
+   * @param account the account to show. By default, administrators see all accounts, and other
+   *     callers see their own
    */
   private record UsageQuery(Optional<AccountId> account, Optional<RegionId> region) {}
 

@@ -65,7 +65,8 @@ public final class RecoveryResource {
   }
 
   /**
-   * Confirms the permanent loss of the region's key ring or, if the ring is only outdated, of its missing keys.
+   * Confirms the permanent loss of the region's key ring or, if the ring is only outdated, of its
+   * missing keys.
    */
   private CompletionStage<Response> acceptKeyRing(RestCall call) {
     call.requireAdministrator();

@@ -48,7 +48,10 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
         .forViewersToo(AccountApi.CREATE_TOKEN, this::createToken);
   }
 
-  /** Creates a one-time browser sign-in link that is valid for two minutes. The request must be signed. */
+  /**
+   * Creates a one-time browser sign-in link that is valid for two minutes. The request must be
+   * signed.
+   */
   private CompletionStage<Response> createSignInLink(RestCall call) {
     call.requireNoBody();
     SignInLink link = authenticator.sessions().link(call.identity(), ids.next(), call.now());
@@ -56,7 +59,10 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
         Response.ok(new SignInLinkJson(link.text(), call.identity().account(), link.expires())));
   }
 
-  /** Signs a browser in with an access key or a one-time sign-in link. The response sets the session cookie. */
+  /**
+   * Signs a browser in with an access key or a one-time sign-in link. The response sets the session
+   * cookie.
+   */
   private CompletionStage<Response> createSession(RestCall call) {
     SessionToken token =
         call.session().orElseThrow(() -> new IllegalStateException("nobody has signed in"));

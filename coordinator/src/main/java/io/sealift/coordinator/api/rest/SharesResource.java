@@ -5,7 +5,7 @@ import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.ImageChangeValidator;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.ImageId;
@@ -37,7 +37,7 @@ public final class SharesResource {
     ImageVersionCommand.ChangeShares change =
         checked(id.value(), body.addAccounts(), body.removeAccounts());
     Image image =
-        call.read(state -> new AccountResources(state, call.account()).image(id.value()))
+        call.read(state -> new AccountScopedLookup(state, call.account()).image(id.value()))
             .orElseThrow(() -> RefusedException.notFound("imageId", "there is no " + id));
     return call.send(
         new CatalogCommand.ShareImage(
@@ -69,7 +69,7 @@ public final class SharesResource {
   private void audit(RestCall call, String text) {
     // Resolve an image name to its versions for the audit record. An image id needs no lookup,
     // because ids are recorded automatically.
-    NamesResource.audit(
+    ImageNamesResource.audit(
         call,
         text,
         reference ->

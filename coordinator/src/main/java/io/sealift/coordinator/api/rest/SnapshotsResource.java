@@ -6,7 +6,7 @@ import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
-import io.sealift.coordinator.query.ListPage;
+import io.sealift.coordinator.query.PageRequest;
 import io.sealift.coordinator.query.SnapshotQuery;
 import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.model.SnapshotId;
@@ -33,7 +33,7 @@ public record SnapshotsResource(CatalogReader catalog) {
   /** Returns the account's snapshots. The newest is first. */
   private Response listSnapshots(RestCall call) {
     SnapshotQuery query = call.query(SnapshotQuery.class);
-    ListPage.Slice<SnapshotJson> found =
+    PageRequest.Slice<SnapshotJson> found =
         call.read(state -> catalog.snapshots(state, call.account(), query));
     return Response.ok(new SnapshotsJson(found.shown(), found.total()));
   }

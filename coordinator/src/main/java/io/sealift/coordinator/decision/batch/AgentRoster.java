@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The number of agents and slots in each region. Counts only agents that were heard recently. Not
- * journaled, because agents repeat their registration. All times are {@link EngineTime}. Confined
+ * journaled, because agents repeat their registration. All times are {@link EngineClock}. Confined
  * to the engine's thread.
  */
 public final class AgentRoster {
@@ -90,7 +90,8 @@ public final class AgentRoster {
   private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
 
   /**
-   * Returns the regions that have agents. After a region loses its last agent, one more call still includes that region.
+   * Returns the regions that have agents. After a region loses its last agent, one more call still
+   * includes that region.
    */
   public List<RegionId> regions(Instant time) {
     List<RegionId> all = List.copyOf(withAgents);
@@ -172,7 +173,9 @@ public final class AgentRoster {
   }
 
   /**
-   * Whether the region has an agent that is running or stopped reporting only recently. Irreversible decisions use this check, so that they do not mistake a short stall for a dead machine.
+   * Whether the region has an agent that is running or stopped reporting only recently.
+   * Irreversible decisions use this check, so that they do not mistake a short stall for a dead
+   * machine.
    */
   public boolean mayHaveAgent(RegionId region, Instant time) {
     return agents(region, time) > 0 || !at(region, time).stalled.isEmpty();
@@ -183,7 +186,8 @@ public final class AgentRoster {
   }
 
   /**
-   * Returns a counter that increases whenever the number of the region's agents changes. It lets callers detect even a change that was quickly reversed.
+   * Returns a counter that increases whenever the number of the region's agents changes. It lets
+   * callers detect even a change that was quickly reversed.
    */
   public long membershipChanges(RegionId region, Instant time) {
     return at(region, time).moves;
@@ -195,7 +199,8 @@ public final class AgentRoster {
   }
 
   /**
-   * Whether the region has had free slots continuously since {@code start}. Free slots right now prove little, because a newly started agent reports them before it takes its first task.
+   * Whether the region has had free slots continuously since {@code start}. Free slots right now
+   * prove little, because a newly started agent reports them before it takes its first task.
    */
   public boolean isFreeSince(RegionId id, Instant start, Instant time) {
     RegionAgents region = at(id, time);

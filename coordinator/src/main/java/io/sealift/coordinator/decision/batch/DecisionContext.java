@@ -9,10 +9,10 @@ import java.time.Instant;
  * that a simulation can repeat each decision. Confined to the engine's thread.
  *
  * @param signatures verifies signatures made by this cluster's coordinators
- * @param now the time of day, which users see. Waits and deadlines use {@link Changes#time}
+ * @param now the time of day, which users see. Waits and deadlines use {@link BatchChanges#time}
  */
 public record DecisionContext(
-    Changes changes,
+    BatchChanges changes,
     EnginePolicy policy,
     AgentRoster roster,
     TaskLiveness liveness,

@@ -9,10 +9,12 @@ import java.util.List;
  * The limits for the engine's decisions.
  *
  * @param maxTargets targets per request
- * @param runningPerAccountAndRegion the maximum number of concurrently running targets per account and region
+ * @param runningPerAccountAndRegion the maximum number of concurrently running targets per account
+ *     and region
  * @param archiveAfter jobs and operations move to the archive this long after their end
  * @param catalog settings and limits for images and copies
- * @param knownRegions the regions known from local files: the removed regions, followed by the configured ones
+ * @param knownRegions the regions known from local files: the removed regions, followed by the
+ *     configured ones
  */
 public record EnginePolicy(
     int maxTargets,

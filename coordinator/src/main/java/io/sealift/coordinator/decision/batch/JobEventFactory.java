@@ -6,7 +6,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -116,7 +116,7 @@ public record JobEventFactory(IdSource ids, Instant now) {
   }
 
   public JobEventMessage compared(Operation comparison) {
-    RebuildTally tally = ((Operation.Rebuild) comparison.kind()).tally();
+    RebuildProgress tally = ((Operation.Rebuild) comparison.kind()).tally();
     String region = comparison.region().value();
     return event(
         "region.compared",
@@ -174,7 +174,8 @@ public record JobEventFactory(IdSource ids, Instant now) {
   }
 
   /**
-   * Builds the event for a changed share. If the share refers to a single image, that image must still exist in {@code state}.
+   * Builds the event for a changed share. If the share refers to a single image, that image must
+   * still exist in {@code state}.
    */
   public JobEventMessage share(String change, ClusterState state, Share share) {
     Share.Subject subject = share.subject();
@@ -213,7 +214,7 @@ public record JobEventFactory(IdSource ids, Instant now) {
    * Emits an event for each key ring that has become missing, outdated or healthy since the
    * savepoint.
    */
-  public void keyRings(Changes changes, Changes.Savepoint since) {
+  public void keyRings(BatchChanges changes, BatchChanges.Savepoint since) {
     changes
         .before(since, KeyRingRecord.class)
         .forEach(

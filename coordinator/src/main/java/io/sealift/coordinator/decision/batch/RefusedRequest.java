@@ -19,7 +19,8 @@ public record RefusedRequest(
     Optional<RequestToken> token,
     Refusal refusal) {
   /**
-   * The position and key hash of the request's Kafka record. The producer uses them to match the response event to its request.
+   * The position and key hash of the request's Kafka record. The producer uses them to match the
+   * response event to its request.
    */
   public record RecordPosition(int partition, long offset, Optional<String> keySha256) {
     /** Returns the fields that identify the request in the event that answers it. */

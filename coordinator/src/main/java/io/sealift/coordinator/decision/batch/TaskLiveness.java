@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.TimestampedId;
@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the last heartbeat (in {@link EngineTime}) and the progress of each published task. Tasks
+ * Tracks the last heartbeat (in {@link EngineClock}) and the progress of each published task. Tasks
  * are sorted by time, so that finding overdue tasks needs no full scan. Not journaled: a new owner
  * of the engine starts without this data. Confined to the engine's thread.
  */
@@ -53,7 +53,7 @@ public final class TaskLiveness {
   /** Starts tracking the tasks that were published since the last call. */
   public void trackPublished(ClusterState state, Instant time) {
     began = began.isBefore(time) ? began : time;
-    for (CopyTask task : state.tasks().publishedSince(followedUntil)) {
+    for (AgentTask task : state.tasks().publishedSince(followedUntil)) {
       if (!signs.containsKey(task.taskId())) {
         of(task.region()).waiting.add(new TimestampedId<>(task.phaseSince(), task.taskId()));
       }
@@ -83,11 +83,11 @@ public final class TaskLiveness {
     return regions.computeIfAbsent(id, key -> new RegionTasks());
   }
 
-  public void heard(CopyTask task, int dispatch, Instant time) {
+  public void heard(AgentTask task, int dispatch, Instant time) {
     RegionTasks region = of(task.region());
     // Ignore tasks that wait for a retry: their phaseSince is the future retry time, not a
     // publication time.
-    if (task.phase() == CopyTask.Phase.DISPATCHED
+    if (task.phase() == AgentTask.Phase.DISPATCHED
         && task.dispatch() == dispatch
         && task.phaseSince().isAfter(region.newestStarted)) {
       region.newestStarted = task.phaseSince();
@@ -115,7 +115,10 @@ public final class TaskLiveness {
             new TaskHeartbeat(sign.region(), sign.at(), Math.max(sign.bytesDone(), bytes)));
   }
 
-  /** Returns the task's progress in plain bytes: the highest value reported by any attempt since the task was published. */
+  /**
+   * Returns the task's progress in plain bytes: the highest value reported by any attempt since the
+   * task was published.
+   */
   public long bytesDone(TaskId id) {
     @Nullable TaskHeartbeat sign = signs.get(id);
     return sign == null ? 0 : sign.bytesDone();
@@ -131,13 +134,14 @@ public final class TaskLiveness {
   /**
    * Returns the region's running tasks that have not reported since {@code time}.
    *
-   * @param listening the start of uninterrupted contact with the region's agents. A task that last reported before this instant is treated as not started.
+   * @param listening the start of uninterrupted contact with the region's agents. A task that last
+   *     reported before this instant is treated as not started.
    */
-  public List<CopyTask> silent(ClusterState state, RegionId id, Instant listening, Instant time) {
-    List<CopyTask> silent = new ArrayList<>();
+  public List<AgentTask> silent(ClusterState state, RegionId id, Instant listening, Instant time) {
+    List<AgentTask> silent = new ArrayList<>();
     for (TimestampedId<TaskId> last :
         before(of(id).running, listening.isAfter(time) ? listening : time)) {
-      Optional<CopyTask> task = published(state, last);
+      Optional<AgentTask> task = published(state, last);
       if (task.isEmpty()) {
         forget(last.id());
       } else if (last.at().isBefore(listening)) {
@@ -151,10 +155,10 @@ public final class TaskLiveness {
   }
 
   /** Returns the tasks that were published before this time and that no agent has started. */
-  public List<CopyTask> notStarted(ClusterState state, RegionId id, Instant time) {
-    List<CopyTask> notStarted = new ArrayList<>();
+  public List<AgentTask> notStarted(ClusterState state, RegionId id, Instant time) {
+    List<AgentTask> notStarted = new ArrayList<>();
     for (TimestampedId<TaskId> last : before(of(id).waiting, time)) {
-      Optional<CopyTask> task = published(state, last).filter(t -> !signs.containsKey(t.taskId()));
+      Optional<AgentTask> task = published(state, last).filter(t -> !signs.containsKey(t.taskId()));
       if (task.isPresent()) {
         notStarted.add(task.get());
       } else {
@@ -170,12 +174,13 @@ public final class TaskLiveness {
   }
 
   /**
-   * Looks up the task {@code last.id()}. Returns empty if the task has ended, is waiting for a retry, or was published again after {@code last.at()}.
+   * Looks up the task {@code last.id()}. Returns empty if the task has ended, is waiting for a
+   * retry, or was published again after {@code last.at()}.
    */
-  private static Optional<CopyTask> published(ClusterState state, TimestampedId<TaskId> last) {
+  private static Optional<AgentTask> published(ClusterState state, TimestampedId<TaskId> last) {
     return state
         .task(last.id())
-        .filter(task -> task.phase() == CopyTask.Phase.DISPATCHED)
+        .filter(task -> task.phase() == AgentTask.Phase.DISPATCHED)
         .filter(task -> !task.phaseSince().isAfter(last.at()));
   }
 

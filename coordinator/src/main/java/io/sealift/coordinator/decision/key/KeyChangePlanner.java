@@ -5,7 +5,7 @@ import io.sealift.coordinator.rules.KeyChangeValidator;
 import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.KeyRingQuota;
 import io.sealift.coordinator.rules.RequestFieldValidator;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation.KeyChange;
 import io.sealift.coordinator.state.RegionKey;
@@ -84,7 +84,7 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
       throw RefusedException.invalid(
           "days", "required to schedule a deletion, and not allowed otherwise");
     }
-    if (scheduling && KeyProfile.of(state, key.keyId()).deletionProtected()) {
+    if (scheduling && KeyAttributes.of(state, key.keyId()).deletionProtected()) {
       throw new RefusedException(RefusalReason.KEY_PROTECTED, "keyId", key.keyId());
     }
     if (scheduling) {

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.key;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
@@ -38,10 +38,10 @@ public final class KeyDirectiveFactory {
   }
 
   /** Returns updated directives for the encryption keys and key rings affected by this batch. */
-  public static List<DirectiveMessage> changed(Changes changes) {
+  public static List<DirectiveMessage> changed(BatchChanges changes) {
     ClusterState state = changes.state();
     Map<String, Optional<KeyRingRecord>> before =
-        changes.before(Changes.Savepoint.START, KeyRingRecord.class);
+        changes.before(BatchChanges.Savepoint.START, KeyRingRecord.class);
     Set<RegionKey> keys = new LinkedHashSet<>();
     Set<KeyRingRecord> rings = new LinkedHashSet<>();
     changes
@@ -54,7 +54,9 @@ public final class KeyDirectiveFactory {
                 keys.add(changed);
               } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
                 rings.add(ring);
-                // Resend all key directives only if givenUpAt changed; they contain no other key ring field. Otherwise a site could cause a flood of directives by changing other fields.
+                // Resend all key directives only if givenUpAt changed; they contain no other key
+                // ring field. Otherwise a site could cause a flood of directives by changing other
+                // fields.
                 if (!before
                     .getOrDefault(key, Optional.empty())
                     .map(KeyRingRecord::givenUpAt)
@@ -70,9 +72,10 @@ public final class KeyDirectiveFactory {
   }
 
   /**
-   * Returns the Kafka record keys of obsolete directives: one for each encryption key removed in this batch.
+   * Returns the Kafka record keys of obsolete directives: one for each encryption key removed in
+   * this batch.
    */
-  public static Stream<String> removed(Changes changes) {
+  public static Stream<String> removed(BatchChanges changes) {
     return changes
         .removed()
         .filter(RegionKey.class::isInstance)

@@ -3,7 +3,7 @@ package io.sealift.coordinator.decision.key;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -22,7 +22,8 @@ import java.util.Optional;
  */
 public record KeyReportDecider(DecisionContext context) implements Decider {
   /**
-   * The maximum number of keys owned by a region rather than by an account. A region needs only a few; the limit protects against an agent that reports fake keys.
+   * The maximum number of keys owned by a region rather than by an account. A region needs only a
+   * few; the limit protects against an agent that reports fake keys.
    */
   private static final int MOST_OWN_KEYS = 100;
 
@@ -64,7 +65,8 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records a key that an agent has reported outside any operation. An unknown customer key is ignored, because only a rebuild may add one.
+   * Records a key that an agent has reported outside any operation. An unknown customer key is
+   * ignored, because only a rebuild may add one.
    */
   void learn(KeyDescription key) {
     Optional<RegionKey> known = state().key(key.keyId());
@@ -102,7 +104,8 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records that a key was destroyed in its key ring. Images encrypted with the key are kept, and are shown as "key missing".
+   * Records that a key was destroyed in its key ring. Images encrypted with the key are kept, and
+   * are shown as "key missing".
    */
   void destroyed(RegionKey key) {
     KeyId id = key.description().keyId();
@@ -123,7 +126,7 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
   /** Removes the aliases and the tags of a key that no longer exists. */
   public void forgetNames(KeyId id) {
     state().references().aliasesOf(id).forEach(alias -> changes().remove(alias.key()));
-    changes().remove(KeyProfile.KIND + id);
+    changes().remove(KeyAttributes.KIND + id);
   }
 
   /** Whether both keys have the same region and owner. These never change. */

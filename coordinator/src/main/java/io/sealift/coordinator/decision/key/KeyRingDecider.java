@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Binds each region to the first key ring that one of its agents reports. Also records whether that key ring later goes missing or lacks keys.
+ * Binds each region to the first key ring that one of its agents reports. Also records whether that
+ * key ring later goes missing or lacks keys.
  */
 public record KeyRingDecider(DecisionContext context) implements Decider {
   public void checked(KeyRingChecked report) {

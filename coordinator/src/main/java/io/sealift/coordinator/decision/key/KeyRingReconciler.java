@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.key;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.ReadableTime;
 import io.sealift.protocol.message.KeyDescription;
@@ -10,15 +10,15 @@ import io.sealift.protocol.message.ReportMessage.ManifestPage;
 import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
-public record KeyRingReconciler(Changes changes) {
+public record KeyRingReconciler(BatchChanges changes) {
   /**
    * The most keys that one rebuild adds. A hostile region could invent keys, and every site
    * downloads each of them.
    */
   private static final int MOST_ADDED = 10_000;
 
-  public RebuildTally page(RebuildTally before, ManifestPage page) {
-    RebuildTally tally = before;
+  public RebuildProgress page(RebuildProgress before, ManifestPage page) {
+    RebuildProgress tally = before;
     for (KeyDescription key : page.keys()) {
       if (key.region().equals(page.head().region())) {
         tally = key(tally, key);
@@ -27,7 +27,7 @@ public record KeyRingReconciler(Changes changes) {
     return tally;
   }
 
-  private RebuildTally key(RebuildTally tally, KeyDescription key) {
+  private RebuildProgress key(RebuildProgress tally, KeyDescription key) {
     // Skip keys that belong to the region instead of an account: agents report those without a
     // rebuild.
     if (key.owner().isEmpty()) {
@@ -58,12 +58,12 @@ public record KeyRingReconciler(Changes changes) {
    * Updates a key in the journal with the newer versions and state from the key ring, and adds the
    * differences to the rebuild's report.
    */
-  private RebuildTally known(RebuildTally tally, RegionKey known, KeyDescription key) {
+  private RebuildProgress known(RebuildProgress tally, RegionKey known, KeyDescription key) {
     RegionKey joined = KeyReportDecider.joined(changes.state(), known, key);
     changes.putIfChanged(joined);
     KeyDescription after = joined.description();
     String name = "key %s of account %s".formatted(key.keyId(), key.owner().orElseThrow());
-    RebuildTally told = tally;
+    RebuildProgress told = tally;
     if (after.version() != known.description().version()) {
       told = told.withLine("%s has version %d".formatted(name, after.version()));
     }

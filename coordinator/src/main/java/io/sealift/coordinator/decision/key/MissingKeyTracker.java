@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.key;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
@@ -18,9 +18,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Maintains a region's {@link MissingStoreKeys}: the keys and key versions that stored snapshots need but that are missing from the key ring. While any are missing, the key ring counts as outdated.
+ * Maintains a region's {@link MissingStoreKeys}: the keys and key versions that stored snapshots
+ * need but that are missing from the key ring. While any are missing, the key ring counts as
+ * outdated.
  */
-public record MissingKeyTracker(Changes changes, RegionId region) {
+public record MissingKeyTracker(BatchChanges changes, RegionId region) {
   /**
    * Records the missing key of a snapshot that a rebuild could not read. Returns whether a newer
    * copy of the key ring may contain that key.
@@ -49,7 +51,8 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
   }
 
   /**
-   * Whether the key ring was declared lost before any rebuild had determined which keys the stored snapshots need.
+   * Whether the key ring was declared lost before any rebuild had determined which keys the stored
+   * snapshots need.
    */
   private boolean wasGivenUpUnread() {
     ClusterState state = changes.state();
@@ -113,7 +116,8 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
   }
 
   /**
-   * Whether this key version is unknown to the journal but could exist in a newer copy of the key ring. Always false for region-owned keys, which have only one version.
+   * Whether this key version is unknown to the journal but could exist in a newer copy of the key
+   * ring. Always false for region-owned keys, which have only one version.
    */
   private boolean mayGet(RegionKey key, int version) {
     return key.description().region().equals(region)

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.AgentRoster;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.JobEventFactory;
@@ -20,7 +20,7 @@ import java.time.Instant;
 public interface Decider {
   DecisionContext context();
 
-  default Changes changes() {
+  default BatchChanges changes() {
     return context().changes();
   }
 

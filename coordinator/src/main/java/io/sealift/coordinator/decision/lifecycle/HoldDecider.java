@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -17,7 +17,8 @@ import java.util.Optional;
 /** Adds and removes the holds of linked disks, and emits an event for each change. */
 public record HoldDecider(DecisionContext context) implements Decider {
   private Image own(AccountId account, ImageId imageId) {
-    return new AccountResources(state(), account).requireImage(Optional.empty(), imageId.value());
+    return new AccountScopedLookup(state(), account)
+        .requireImage(Optional.empty(), imageId.value());
   }
 
   /**
@@ -56,7 +57,8 @@ public record HoldDecider(DecisionContext context) implements Decider {
    * Removes a hold, and returns its id.
    *
    * @throws RefusedException if the account has no such image, with {@code NOT_FOUND} for an
-   *     unknown hold, or with {@code NOT_PERMITTED} if the caller's access key is scoped and is not the key that added the hold
+   *     unknown hold, or with {@code NOT_PERMITTED} if the caller's access key is scoped and is not
+   *     the key that added the hold
    */
   public String remove(AccountId account, CatalogCommand.RemoveHold request) {
     Image image = own(account, request.imageId());
@@ -80,7 +82,8 @@ public record HoldDecider(DecisionContext context) implements Decider {
               hold.holdId());
     }
     end(hold);
-    // A failed copy that has been replaced is kept only while it has holds, so delete it when the last hold is removed.
+    // A failed copy that has been replaced is kept only while it has holds, so delete it when the
+    // last hold is removed.
     if (!image.isFinished()
         && Hold.on(state(), image.imageId()).isEmpty()
         && new ImageVersions(state(), image.version().nameId()).replacement(image).isPresent()) {

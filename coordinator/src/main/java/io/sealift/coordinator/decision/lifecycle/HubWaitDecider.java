@@ -15,7 +15,8 @@ import java.util.Optional;
 /** Starts or fails the targets that wait for their image to arrive at their region's hub. */
 public record HubWaitDecider(DecisionContext context) implements Decider {
   /**
-   * Checks the targets that wait for this hub. A target is queued if its image has arrived at the hub, and fails if the image can no longer arrive.
+   * Checks the targets that wait for this hub. A target is queued if its image has arrived at the
+   * hub, and fails if the image can no longer arrive.
    */
   public void advance(RegionId hub) {
     state().references().waitingFor(hub).toList().forEach(target -> advance(hub, target));

@@ -6,10 +6,10 @@ import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRequestValidator;
 import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.rules.ImportRequestValidator;
-import io.sealift.coordinator.rules.ImportVerdict;
+import io.sealift.coordinator.rules.ImportVersionMatch;
 import io.sealift.coordinator.rules.ImportVersionMatcher;
 import io.sealift.coordinator.rules.PublisherSignatureValidator;
-import io.sealift.coordinator.rules.SeedKeyPermissions;
+import io.sealift.coordinator.rules.SeedKeyRestrictions;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
@@ -42,7 +42,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides an import request atomically. A client can therefore safely retry after any interruption, and two clients importing the same file get the same version.
+ * Decides an import request atomically. A client can therefore safely retry after any interruption,
+ * and two clients importing the same file get the same version.
  */
 public final class ImportDecider implements Decider {
   /** An import without progress for this time has probably lost its client. */
@@ -76,7 +77,7 @@ public final class ImportDecider implements Decider {
     Optional<CopyJobId> earlier = jobs().findByToken(account, request.requestToken(), request);
     ImportVersionMatcher comparison =
         new ImportVersionMatcher(state(), account, request, this::isInScope);
-    Optional<SeedKeyPermissions> seedKey = seedKey();
+    Optional<SeedKeyRestrictions> seedKey = seedKey();
     if (earlier.isPresent()) {
       seedKey.ifPresent(key -> key.requireSeed(earlier.get()));
       return repeated(comparison, earlier.get());
@@ -86,7 +87,8 @@ public final class ImportDecider implements Decider {
         && request.importedFrom().isEmpty()) {
       throw new RefusedException(RefusalReason.WRONG_DISKS, "disks", 0);
     }
-    ImportVerdict verdict = seedKey.map(key -> key.verdict(request)).orElseGet(comparison::verdict);
+    ImportVersionMatch verdict =
+        seedKey.map(key -> key.verdict(request)).orElseGet(comparison::verdict);
     Optional<PublisherSignature> signature =
         request.signature().map(given -> checked(comparison.statement(verdict), given));
     ImportAnswer answer = start(comparison, verdict);
@@ -118,7 +120,7 @@ public final class ImportDecider implements Decider {
     return new ImageNameId(account, request.name());
   }
 
-  private ImportAnswer start(ImportVersionMatcher comparison, ImportVerdict verdict) {
+  private ImportAnswer start(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
     return switch (verdict.outcome()) {
       case DISKS_NEEDED -> comparison.answer(verdict);
       case UP_TO_DATE ->
@@ -129,7 +131,7 @@ public final class ImportDecider implements Decider {
     };
   }
 
-  private ImportAnswer upload(ImportVersionMatcher comparison, ImportVerdict verdict) {
+  private ImportAnswer upload(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
     requireRoom();
     verdict.rivals().forEach(this::requireAbandoned);
     ImportPlan plan =
@@ -148,7 +150,9 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Refuses this import if {@code rival}, a concurrent import of the same file, is still making progress. This way, two CI jobs importing the same file create only one version, even with different labels or regions.
+   * Refuses this import if {@code rival}, a concurrent import of the same file, is still making
+   * progress. This way, two CI jobs importing the same file create only one version, even with
+   * different labels or regions.
    */
   private void requireAbandoned(Image rival) {
     TargetId id = new TargetId(rival.jobId(), rival.region());
@@ -169,11 +173,11 @@ public final class ImportDecider implements Decider {
    * Copies the version from another region instead of uploading it, or joins a running copy. {@link
    * CopyRequestValidator} refuses the request if that copy uses another encryption key.
    */
-  private ImportAnswer copy(ImportVersionMatcher comparison, ImportVerdict verdict) {
+  private ImportAnswer copy(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
     Image source = verdict.image().orElseThrow();
     if (hasScope() && request.disks().isEmpty()) {
       // A scoped access key may not start or follow copies, but it may upload the version.
-      return comparison.answer(ImportVerdict.of(Outcome.DISKS_NEEDED));
+      return comparison.answer(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
     }
     CopyPlan plan;
     try {
@@ -214,15 +218,17 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Answers a retried import request with the job that was created for the same request token. If that job is an upload, the upload is resumed.
+   * Answers a retried import request with the job that was created for the same request token. If
+   * that job is an upload, the upload is resumed.
    */
   private ImportAnswer repeated(ImportVersionMatcher comparison, CopyJobId job) {
     boolean isCopy = state().job(job).filter(known -> known.kind() == JobKind.COPY).isPresent();
-    return answer(comparison, ImportVerdict.of(isCopy ? Outcome.COPIES : Outcome.CONTINUES), job);
+    return answer(
+        comparison, ImportVersionMatch.of(isCopy ? Outcome.COPIES : Outcome.CONTINUES), job);
   }
 
   private ImportAnswer answer(
-      ImportVersionMatcher comparison, ImportVerdict verdict, CopyJobId job) {
+      ImportVersionMatcher comparison, ImportVersionMatch verdict, CopyJobId job) {
     Optional<TargetCopy> target = state().target(new TargetId(job, region()));
     Optional<VersionId> version =
         target
@@ -251,8 +257,8 @@ public final class ImportDecider implements Decider {
     return new RegionId(request.region());
   }
 
-  private Optional<SeedKeyPermissions> seedKey() {
-    return submit.accessKeyId().flatMap(key -> SeedKeyPermissions.withId(state(), account, key));
+  private Optional<SeedKeyRestrictions> seedKey() {
+    return submit.accessKeyId().flatMap(key -> SeedKeyRestrictions.withId(state(), account, key));
   }
 
   private boolean hasScope() {

@@ -132,7 +132,8 @@ record ImportJobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Cancels or deletes the image that a seed replaces. Also clears the version's reference to the old copy job, so that the replication rule starts a new copy if the import fails.
+   * Cancels or deletes the image that a seed replaces. Also clears the version's reference to the
+   * old copy job, so that the replication rule starts a new copy if the import fails.
    */
   private void replace(Image old) {
     Version version = Version.of(state(), old.version());

@@ -2,14 +2,14 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.QuotaValidator;
 import io.sealift.coordinator.rules.ReplicationRetryPolicy;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -144,7 +144,7 @@ public record JobControl(DecisionContext context) implements Decider {
           "jobId", "a failed copy of a snapshot cannot be retried; copy the snapshot again");
     }
     for (TargetCopy target : targets) {
-      AccountResources own = new AccountResources(state(), job.account());
+      AccountScopedLookup own = new AccountScopedLookup(state(), job.account());
       job.sourceImage()
           .ifPresent(source -> own.requireNotCopied("region", source, target.region()));
       Optional<ImageId> deleted = target.imageId().filter(id -> state().image(id).isEmpty());
@@ -183,8 +183,8 @@ public record JobControl(DecisionContext context) implements Decider {
             .flatMap(state()::image)
             .filter(
                 image ->
-                    ImageProfile.of(state(), image.imageId()).status()
-                        == ImageProfile.Status.DEPRECATED);
+                    ExtendedImageAttributes.of(state(), image.imageId()).status()
+                        == ExtendedImageAttributes.Status.DEPRECATED);
     if (deprecated.isPresent()) {
       throw RefusedException.conflict(
           "jobId",
@@ -224,7 +224,10 @@ public record JobControl(DecisionContext context) implements Decider {
     changes().sendDirectives(job.jobId());
   }
 
-  /** Returns the snapshot that this job tried to repair. Refuses the command if a later repair has started, or if no repair is needed any more. */
+  /**
+   * Returns the snapshot that this job tried to repair. Refuses the command if a later repair has
+   * started, or if no repair is needed any more.
+   */
   private SnapshotId broken(CopyJob job) {
     return state()
         .references()

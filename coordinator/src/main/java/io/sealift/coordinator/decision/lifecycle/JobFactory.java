@@ -8,12 +8,12 @@ import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
@@ -78,7 +78,9 @@ public record JobFactory(DecisionContext context) implements Decider {
     return job;
   }
 
-  /** Adds a target that is available immediately, because the target region already has the image. */
+  /**
+   * Adds a target that is available immediately, because the target region already has the image.
+   */
   private void addPresent(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
     Image image = wanted.existing().orElseThrow();
     TargetCopy target =
@@ -197,17 +199,18 @@ public record JobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Deletes a failed or lost image to make way for its replacement, unless a linked disk still needs the old image.
+   * Deletes a failed or lost image to make way for its replacement, unless a linked disk still
+   * needs the old image.
    */
   void replace(Image vacant) {
     if (Hold.on(state(), vacant.imageId()).isEmpty()) {
-      new ImageRemoval(context).delete(vacant, CatalogCommand.SnapshotRetention.DELETE);
+      new ImageRemover(context).delete(vacant, CatalogCommand.SnapshotRetention.DELETE);
     }
   }
 
   private ImageId addCopy(
       CopyJob job, CopyPlan.Target target, List<SnapshotId> disks, Image source) {
-    Traits traits = ImageProfile.of(state(), source.imageId()).traits().ofCopy();
+    Traits traits = ExtendedImageAttributes.of(state(), source.imageId()).traits().ofCopy();
     Image.Source origin = new Image.Source(source.region(), source.imageId());
     Image image = addImage(job, target, traits, disks, Optional.of(origin));
     ledger().copyAdded(image, source);
@@ -236,20 +239,22 @@ public record JobFactory(DecisionContext context) implements Decider {
             target.version().orElse(VersionId.unnamed(job.account(), id)));
     changes().put(image);
     if (!traits.equals(Traits.NONE)) {
-      changes().put(new ImageProfile(id, ImageProfile.Status.CURRENT, traits));
+      changes()
+          .put(new ExtendedImageAttributes(id, ExtendedImageAttributes.Status.CURRENT, traits));
     }
     return image;
   }
 
   /**
-   * Stores the requested name, description and tags on the snapshot itself, because a snapshot copy has no image.
+   * Stores the requested name, description and tags on the snapshot itself, because a snapshot copy
+   * has no image.
    */
   private void describe(SnapshotId snapshotId, CopyPlan.Target wanted) {
     Image.Attributes attributes = wanted.attributes();
     changes().put(state().snapshot(snapshotId).orElseThrow().withName(attributes.name()));
     changes()
         .put(
-            new SnapshotProfile(
+            new SnapshotAttributes(
                 snapshotId,
                 attributes.description(),
                 attributes.resourceGroup(),

@@ -2,11 +2,11 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
@@ -34,7 +34,7 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
    */
   public static RegionId requireAllowed(
       ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
-    new AccountResources(state, caller).requireAdministrator();
+    new AccountScopedLookup(state, caller).requireAdministrator();
     RegionId region = RequestFieldValidator.region("region", wanted.region(), state.regions());
     if (Restore.awaitsComparison(state, region)) {
       throw RefusedException.conflict(
@@ -50,11 +50,12 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   }
 
   public static Operation.Rebuild newRebuild(Operation.Effect effect) {
-    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false, List.of(), false);
+    return new Operation.Rebuild(effect, RebuildProgress.NONE, List.of(), false, List.of(), false);
   }
 
   /**
-   * Starts another rebuild if an earlier one skipped snapshots because their key was unusable, and that key has since become usable.
+   * Starts another rebuild if an earlier one skipped snapshots because their key was unusable, and
+   * that key has since become usable.
    */
   public void retryUnreadSnapshots(RegionId region) {
     ClusterState state = state();

@@ -39,7 +39,8 @@ public record RevocationLog(DecisionContext context) implements Decider {
     for (ImageNameRecord.WithdrawnBuild withdrawn :
         ImageNameRecord.of(state(), id.nameId()).withdrawn()) {
       if (withdrawn.number() == id.number()) {
-        // Hash with a fixed version number (1), because a withdrawn build stays withdrawn under any version number.
+        // Hash with a fixed version number (1), because a withdrawn build stays withdrawn under any
+        // version number.
         byte[] statement =
             id.nameId()
                 .version(1)

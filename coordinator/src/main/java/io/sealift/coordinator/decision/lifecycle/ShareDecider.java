@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the commands about shares, and emits an event for each change. Refuses to remove a share if a broader share would still give the receiver access to one of its images.
+ * Decides the commands about shares, and emits an event for each change. Refuses to remove a share
+ * if a broader share would still give the receiver access to one of its images.
  */
 public record ShareDecider(DecisionContext context) implements Decider {
   /**
@@ -77,7 +78,8 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Adds and removes the shares of one image, and returns the image's id. A request without accounts is a no-op, regardless of the image's state.
+   * Adds and removes the shares of one image, and returns the image's id. A request without
+   * accounts is a no-op, regardless of the image's state.
    *
    * @throws RefusedException if {@link ImageChangeValidator#checkShare} refuses the request
    */
@@ -130,7 +132,8 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes an image name's shares that no longer cover any image. Otherwise they would be invisible in listings, yet give access to future images of that name.
+   * Removes an image name's shares that no longer cover any image. Otherwise they would be
+   * invisible in listings, yet give access to future images of that name.
    */
   void endUnused(ImageNameId nameId) {
     Share.withSuspended(state(), Subject.of(nameId)).stream()

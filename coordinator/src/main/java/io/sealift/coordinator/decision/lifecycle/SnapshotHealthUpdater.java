@@ -5,7 +5,7 @@ import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
@@ -42,7 +42,8 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Replaces a broken snapshot with the repaired snapshot {@code made} in all images. The repaired snapshot inherits the name and metadata.
+   * Replaces a broken snapshot with the repaired snapshot {@code made} in all images. The repaired
+   * snapshot inherits the name and metadata.
    */
   void repaired(Snapshot broken, Snapshot made) {
     SnapshotId id = made.snapshotId();
@@ -56,14 +57,16 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
                     Map.of("replacementId", id.value(), "jobId", made.jobId().value())));
     changes().put(made.inPlaceOf(broken));
     state()
-        .find(SnapshotProfile.class, SnapshotProfile.KIND + broken.snapshotId())
+        .find(SnapshotAttributes.class, SnapshotAttributes.KIND + broken.snapshotId())
         .ifPresent(old -> changes().put(old.withSnapshotId(id)));
     cured(broken.snapshotId());
     replace(broken.snapshotId(), id);
   }
 
   /**
-   * Removes the {@link DigestMismatch} reports about a snapshot that is healthy again. Also removes the reports about the other disks of its images, because a failed task cannot always identify the faulty disk.
+   * Removes the {@link DigestMismatch} reports about a snapshot that is healthy again. Also removes
+   * the reports about the other disks of its images, because a failed task cannot always identify
+   * the faulty disk.
    */
   private void cured(SnapshotId id) {
     Stream.concat(Stream.of(id), imagesOf(id).stream().flatMap(image -> image.snapshots().stream()))
@@ -76,7 +79,8 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Replaces a snapshot in all images that use it. The replacement must be finished and have the same plain bytes. The old snapshot is not deleted.
+   * Replaces a snapshot in all images that use it. The replacement must be finished and have the
+   * same plain bytes. The old snapshot is not deleted.
    */
   public void replace(SnapshotId old, SnapshotId replacement) {
     for (Image image : imagesOf(old)) {
@@ -92,14 +96,18 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Returns the finished images that use the snapshot. Failed images are omitted even if they still list the snapshot, because only a rebuild can recover them.
+   * Returns the finished images that use the snapshot. Failed images are omitted even if they still
+   * list the snapshot, because only a rebuild can recover them.
    */
   private List<Image> imagesOf(SnapshotId id) {
     ClusterState state = state();
     return state.imagesOf(id).filter(Image::isFinished).toList();
   }
 
-  /** Sets a finished image's status to the worst status among its disks, and writes it to the journal. */
+  /**
+   * Sets a finished image's status to the worst status among its disks, and writes it to the
+   * journal.
+   */
   public void updateImageStatus(Image image) {
     List<Snapshot.Status> disks =
         image.snapshots().stream()

@@ -101,7 +101,10 @@ public record SourceFailover(DecisionContext context) implements Decider {
         .toList();
   }
 
-  /** Records in the journal which source snapshot each of the target's disks is copied from, and returns the updated target. */
+  /**
+   * Records in the journal which source snapshot each of the target's disks is copied from, and
+   * returns the updated target.
+   */
   TargetCopy read(TargetCopy target, List<Snapshot> sources) {
     for (int i = 0; i < sources.size(); i++) {
       Snapshot disk = state().snapshot(target.snapshots().get(i)).orElseThrow();
@@ -149,7 +152,8 @@ public record SourceFailover(DecisionContext context) implements Decider {
   }
 
   /**
-   * After an import has finished, looks for a base (a similar image to reuse) for each running copy in the region that lacks one. The imported image may now qualify.
+   * After an import has finished, looks for a base (a similar image to reuse) for each running copy
+   * in the region that lacks one. The imported image may now qualify.
    */
   void imported(TargetCopy done) {
     for (TargetCopy copy :

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -42,12 +42,15 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       create(target);
     } else {
       move(target, new TargetState.Preflight(now()));
-      startTask(target.id(), new CopyTask.Prepare());
+      startTask(target.id(), new AgentTask.Prepare());
     }
     imageStatus(target, ImageStatus.CREATING);
   }
 
-  /** Starts copying or uploading the target's segments. Its data keys must already have been created. */
+  /**
+   * Starts copying or uploading the target's segments. Its data keys must already have been
+   * created.
+   */
   public void create(TargetCopy target) {
     TargetCopy creating = move(target, new TargetState.Creating(now()));
     if (state().job(target.jobId()).flatMap(CopyJob::maxBytesPerSecond).isPresent()) {
@@ -58,7 +61,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Starts writing a copy's manifests once all its segments are stored. Does nothing for an import, which the user must complete explicitly.
+   * Starts writing a copy's manifests once all its segments are stored. Does nothing for an import,
+   * which the user must complete explicitly.
    */
   public void commitIfComplete(TargetCopy target) {
     boolean copying = target.state() instanceof TargetState.Creating && !target.imported();
@@ -81,15 +85,18 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       return;
     }
     if (target.state() instanceof TargetState.Preflight) {
-      startTask(target.id(), new CopyTask.Prepare());
+      startTask(target.id(), new AgentTask.Prepare());
     } else if (target.state() instanceof TargetState.Committing) {
-      startTask(target.id(), new CopyTask.Commit());
+      startTask(target.id(), new AgentTask.Commit());
     } else {
       commitIfComplete(target);
     }
   }
 
-  /** Replaces a target's tasks after it has switched to another source. If the new source lists additional segments, a target that was already committing goes back to copying. */
+  /**
+   * Replaces a target's tasks after it has switched to another source. If the new source lists
+   * additional segments, a target that was already committing goes back to copying.
+   */
   void sourceChanged(TargetCopy target) {
     dropTasks(target.id());
     if (target.state() instanceof TargetState.Committing
@@ -156,7 +163,10 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     evaluateJob(target.jobId());
   }
 
-  /** Replaces a broken snapshot with the snapshot that its repair has created, and deletes the broken one. */
+  /**
+   * Replaces a broken snapshot with the snapshot that its repair has created, and deletes the
+   * broken one.
+   */
   private void swap(Snapshot broken, Snapshot made) {
     health().repaired(broken, made);
     discard(broken.region(), broken.snapshotId());
@@ -167,7 +177,9 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Fails a target, unless its region still awaits its comparison after a restore. In that case the target may have succeeded after the backup was taken, so it stays open. Its permissions are checked again after the comparison.
+   * Fails a target, unless its region still awaits its comparison after a restore. In that case the
+   * target may have succeeded after the backup was taken, so it stays open. Its permissions are
+   * checked again after the comparison.
    */
   public void fail(TargetCopy target, FailureCode code, String reason) {
     if (!isHeld(target)) {
@@ -192,7 +204,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
-      // Refuse to cancel: the post-restore comparison has already counted some of the disks, and could not recover the image if they were deleted.
+      // Refuse to cancel: the post-restore comparison has already counted some of the disks, and
+      // could not recover the image if they were deleted.
       throw RefusedException.conflict(
           "region", "%s: %s; try again later".formatted(target.region(), Restore.WAITS));
     }
@@ -240,12 +253,14 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   public void removeImage(ImageId imageId) {
-    new ImageRemoval(context).forget(imageId);
+    new ImageRemover(context).forget(imageId);
   }
 
   /**
    * Removes a snapshot and its segments from the journal, and has their files deleted from the
-   * store. The files are kept in two cases, so that a rebuild can still recover them: if the snapshot is considered lost (its data may turn up again), or if it may have been finished after the restored backup was taken.
+   * store. The files are kept in two cases, so that a rebuild can still recover them: if the
+   * snapshot is considered lost (its data may turn up again), or if it may have been finished after
+   * the restored backup was taken.
    */
   public void discard(RegionId region, SnapshotId snapshotId) {
     state()
@@ -265,7 +280,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
             .isPresent();
     removeSegments(snapshotId);
     changes().remove(Snapshot.KIND + snapshotId);
-    changes().remove(SnapshotProfile.KIND + snapshotId);
+    changes().remove(SnapshotAttributes.KIND + snapshotId);
     if (!keepsFiles) {
       changes().put(new PendingSnapshotDeletion(region, snapshotId, false));
     }
@@ -293,18 +308,21 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     return moved;
   }
 
-  /** Writes a new operation to the journal, and publishes its task. A verification is queued instead of starting immediately. */
+  /**
+   * Writes a new operation to the journal, and publishes its task. A verification is queued instead
+   * of starting immediately.
+   */
   public void startOperation(Operation operation) {
     changes().put(operation);
     if (!operation.readsImage()) {
-      startTask(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
+      startTask(new TargetId(operation.operationId(), operation.region()), new AgentTask.Operate());
     }
   }
 
-  public void startTask(TargetId id, CopyTask.Work work) {
+  public void startTask(TargetId id, AgentTask.Work work) {
     changes()
         .dispatch(
-            new CopyTask(
+            new AgentTask(
                 new TaskId(TaskId.PREFIX + ids().next()),
                 id.jobId(),
                 id.region(),
@@ -312,7 +330,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
                 1,
                 0,
                 Optional.empty(),
-                CopyTask.Phase.DISPATCHED,
+                AgentTask.Phase.DISPATCHED,
                 engineTime(),
                 Optional.empty()));
   }

@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.index.ReferenceIndex;
+import io.sealift.coordinator.state.index.ReverseReferenceIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
@@ -73,7 +73,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
   }
 
   private Stream<TargetCopy> affected(Entity weakened) {
-    ReferenceIndex references = state.references();
+    ReverseReferenceIndex references = state.references();
     if (weakened instanceof Image image) {
       Stream<SnapshotId> deleted =
           image.snapshots().stream().filter(id -> state.snapshot(id).isEmpty());

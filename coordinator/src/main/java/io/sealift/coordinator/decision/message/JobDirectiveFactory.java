@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.message;
 
 import io.sealift.coordinator.decision.batch.AgentRoster;
-import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.EngineTime;
+import io.sealift.coordinator.decision.batch.BatchChanges;
+import io.sealift.coordinator.decision.batch.EngineClock;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Operation;
@@ -32,7 +32,7 @@ public final class JobDirectiveFactory {
   /**
    * Returns the directives of one job or operation; empty if neither exists.
    *
-   * @param time the current {@link EngineTime}
+   * @param time the current {@link EngineClock}
    */
   public static Optional<DirectiveMessage.JobDirectives> of(
       ClusterState state, CopyJobId jobId, AgentRoster roster, Instant time) {
@@ -47,7 +47,7 @@ public final class JobDirectiveFactory {
    * once the batch removes a job's request token or archives a cancelled operation: by then, none
    * of their tasks is left in Kafka.
    */
-  public static List<CopyJobId> expired(Changes changes) {
+  public static List<CopyJobId> expired(BatchChanges changes) {
     return changes
         .removed()
         .flatMap(

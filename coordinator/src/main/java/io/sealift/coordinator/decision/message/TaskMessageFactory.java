@@ -3,8 +3,8 @@ package io.sealift.coordinator.decision.message;
 import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RateLimit;
@@ -18,8 +18,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.SegmentFileName;
-import io.sealift.protocol.message.SnapshotCommit;
 import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
@@ -34,8 +34,8 @@ import java.util.Optional;
 /** Builds the message of a task for agents from the state, with tickets and signatures. */
 public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, TextSigner entries) {
   /** Returns the message of a task, or empty if its target no longer exists. */
-  public Optional<TaskMessage> of(CopyTask task) {
-    if (task.work() instanceof CopyTask.Delete delete) {
+  public Optional<TaskMessage> of(AgentTask task) {
+    if (task.work() instanceof AgentTask.Delete delete) {
       return Optional.of(
           new TaskMessage.DeleteSnapshots(
               task.head(),
@@ -49,12 +49,12 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
                               .isPresent())
                   .toList()));
     }
-    if (task.work() instanceof CopyTask.Check check) {
+    if (task.work() instanceof AgentTask.Check check) {
       return Optional.of(
           new TaskMessage.VerifySnapshots(
               task.head(), check.snapshots(), check.maxBytesPerSecond()));
     }
-    if (task.work() instanceof CopyTask.Operate) {
+    if (task.work() instanceof AgentTask.Operate) {
       return state.operation(task.jobId()).map(operation -> operate(task, operation));
     }
     Optional<TargetCopy> target =
@@ -62,17 +62,17 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     if (target.isEmpty()) {
       return Optional.empty();
     }
-    if (task.work() instanceof CopyTask.Segment work) {
+    if (task.work() instanceof AgentTask.Segment work) {
       return Optional.of(copySegment(task, target.get(), work));
     }
 
     return Optional.of(
-        task.work() instanceof CopyTask.Commit
+        task.work() instanceof AgentTask.Commit
             ? commit(task, target.get())
             : prepare(task, target.get()));
   }
 
-  private TaskMessage operate(CopyTask task, Operation operation) {
+  private TaskMessage operate(AgentTask task, Operation operation) {
     if (operation.kind() instanceof Operation.KeyChange change) {
       return new TaskMessage.ChangeKey(
           task.head(),
@@ -96,7 +96,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     return new TaskMessage.VerifySnapshots(task.head(), checks, Optional.empty());
   }
 
-  private TaskMessage prepare(CopyTask task, TargetCopy target) {
+  private TaskMessage prepare(AgentTask task, TargetCopy target) {
     List<SnapshotPlan> plans = new ArrayList<>();
     List<String> grants = new ArrayList<>();
     long space = 0;
@@ -113,7 +113,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         task.head(), target.account(), target.keyReference(), space, plans, grants);
   }
 
-  private TaskMessage copySegment(CopyTask task, TargetCopy target, CopyTask.Segment work) {
+  private TaskMessage copySegment(AgentTask task, TargetCopy target, AgentTask.Segment work) {
     Snapshot snapshot = snapshot(work.snapshotId());
     SourceSnapshot source = snapshot.source().orElseThrow();
     long segmentBytes = snapshot.geometry().segmentLength(work.segment());
@@ -165,7 +165,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         : target.transfer();
   }
 
-  private Duration limitedTime(CopyTask task, long segmentBytes) {
+  private Duration limitedTime(AgentTask task, long segmentBytes) {
     if (!RegionSettings.of(state, task.region()).calendar().equals(BandwidthCalendar.UNLIMITED)) {
       return RateLimit.LOWEST.timeFor(segmentBytes);
     }
@@ -176,8 +176,8 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         .orElse(Duration.ZERO);
   }
 
-  private TaskMessage commit(CopyTask task, TargetCopy target) {
-    List<SnapshotCommit> commits = new ArrayList<>();
+  private TaskMessage commit(AgentTask task, TargetCopy target) {
+    List<SnapshotToCommit> commits = new ArrayList<>();
     for (SnapshotId id : SnapshotCommitBatch.of(state, target)) {
       Snapshot snapshot = snapshot(id);
       List<SegmentFileName> files =
@@ -185,7 +185,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
               .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
               .toList();
       commits.add(
-          new SnapshotCommit(
+          new SnapshotToCommit(
               snapshot.plan(),
               snapshot.prepared().orElseThrow(),
               files,

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.message;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Duration;
@@ -25,7 +25,7 @@ public record TaskTicketIssuer(
 
   // The tickets of different jobs expire at different times, so that they are not all signed again
   // at once.
-  private Instant expiry(CopyTask task, Duration more) {
+  private Instant expiry(AgentTask task, Duration more) {
     long offset = Math.floorMod(task.jobId().hashCode(), STEP_SECONDS);
     long least = now.plus(validity).plus(more).getEpochSecond() - offset;
     return Instant.ofEpochSecond((least / STEP_SECONDS + 1) * STEP_SECONDS + offset);
@@ -38,7 +38,7 @@ public record TaskTicketIssuer(
    * @param takes the extra time that the transfer needs because of the target's rate limit
    */
   String pull(
-      CopyTask task,
+      AgentTask task,
       SourceSnapshot source,
       int segment,
       Optional<TransferTicket.PatchBase> older,
@@ -56,7 +56,7 @@ public record TaskTicketIssuer(
             expiry(task, takes)));
   }
 
-  String grant(CopyTask task, SourceSnapshot source) {
+  String grant(AgentTask task, SourceSnapshot source) {
     return signer.apply(
         new TransferTicket.Grant(
             task.jobId(),

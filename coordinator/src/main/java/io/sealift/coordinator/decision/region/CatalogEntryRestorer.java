@@ -2,12 +2,12 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameRecord;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Restore;
@@ -120,7 +120,7 @@ record CatalogEntryRestorer(
 
   private void group(AccountId owner, Optional<String> group) {
     group
-        .filter(id -> !new AccountResources(state(), owner).hasGroup(id))
+        .filter(id -> !new AccountScopedLookup(state(), owner).hasGroup(id))
         .ifPresent(id -> changes().put(new ResourceGroup(owner, id, id, now())));
   }
 
@@ -147,7 +147,10 @@ record CatalogEntryRestorer(
         Optional.empty());
   }
 
-  /** Attaches the snapshot to its image if possible, and otherwise leaves it as a standalone snapshot. */
+  /**
+   * Attaches the snapshot to its image if possible, and otherwise leaves it as a standalone
+   * snapshot.
+   */
   private void place(Snapshot snapshot, CatalogEntry entry, CatalogEntry.ImageDetails described) {
     int position = described.snapshots().indexOf(snapshot.snapshotId());
     Optional<Image> known = state().image(described.imageId());
@@ -193,7 +196,8 @@ record CatalogEntryRestorer(
 
   /**
    * Fails the image's unfinished target from a restored backup, because a later retry or repair may
-   * have given the image other disks. If the target is not from a backup, leaves it running and returns false.
+   * have given the image other disks. If the target is not from a backup, leaves it running and
+   * returns false.
    */
   private boolean endsOpenTarget(ImageId id) {
     Optional<TargetCopy> open =
@@ -257,9 +261,11 @@ record CatalogEntryRestorer(
               .formatted(described.version(), version, isNewVersion ? ", and withdrawn" : ""));
     }
 
-    if (!described.traits().equals(ImageProfile.Traits.NONE)) {
+    if (!described.traits().equals(ExtendedImageAttributes.Traits.NONE)) {
       changes()
-          .put(new ImageProfile(image.imageId(), ImageProfile.Status.CURRENT, described.traits()));
+          .put(
+              new ExtendedImageAttributes(
+                  image.imageId(), ExtendedImageAttributes.Status.CURRENT, described.traits()));
     }
     if (wasDeleted || (isNewVersion && isRenumbered)) {
       // Withdraw a deleted or renumbered version, so that it cannot become the latest.

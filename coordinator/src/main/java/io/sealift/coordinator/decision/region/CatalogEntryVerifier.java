@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  */
 final class CatalogEntryVerifier implements Decider {
   /**
-   * The highest version number that an unsigned entry may claim. Real version numbers stay far below it, and it keeps a forged entry from using up more than a tenth of the number range.
+   * The highest version number that an unsigned entry may claim. Real version numbers stay far
+   * below it, and it keeps a forged entry from using up more than a tenth of the number range.
    */
   private static final int MAX_UNSIGNED_NUMBER = 100_000_000;
 

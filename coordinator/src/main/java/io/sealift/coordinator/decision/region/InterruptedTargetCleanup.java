@@ -15,7 +15,8 @@ import java.util.Optional;
  * have succeeded after the backup, so its disks with a manifest are kept, and its image counts as
  * lost until the other disks are found.
  *
- * <p>Use this class only until the region's store has been compared with the restored journal. After that, failing a target deletes its files.
+ * <p>Use this class only until the region's store has been compared with the restored journal.
+ * After that, failing a target deletes its files.
  */
 record InterruptedTargetCleanup(DecisionContext context) implements Decider {
   /**

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
-import io.sealift.coordinator.rules.AccessKeyResources;
+import io.sealift.coordinator.rules.AccessKeyImportsAndHolds;
 import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Account;
@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 
 /**
  * Reapplies revocations that the journal has lost, from the signed lists that a site sends during a
- * rebuild. A list can only take rights away, or undo the effect of an older list. The worst that a hostile site can do is therefore to withhold its list.
+ * rebuild. A list can only take rights away, or undo the effect of an older list. The worst that a
+ * hostile site can do is therefore to withhold its list.
  */
 public record LostRevocationRestorer(DecisionContext context, RegionId region) implements Decider {
   public void shown(SignedRevocations proof) {
@@ -47,7 +48,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
   }
 
   private void merge(Revocations proved) {
-    Changes.Savepoint before = changes().savepoint();
+    BatchChanges.Savepoint before = changes().savepoint();
     for (Entry entry : proved.entries()) {
       Revocations own = Revocations.of(state(), proved.name());
       Optional<Entry> known = own.find(entry.kind(), entry.id());
@@ -104,7 +105,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
     }
     changes().remove(SuspendedRight.AccessKey.key(id));
     changes().putIfChanged(disabled);
-    new AccessKeyResources(state(), disabled.accountId(), id)
+    new AccessKeyImportsAndHolds(state(), disabled.accountId(), id)
         .distrustedVersions()
         .forEach(changes()::put);
     rights().failUnauthorized(lifecycle(), List.<Entity>of(owner.get()));
@@ -179,7 +180,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
               Restore.isUnconfirmed(state())
                   ? new SuspendedRight.AccessKey(account, entry.id())
                   : owner.get().withKeyEnabled(entry.id(), true));
-      new AccessKeyResources(state(), account, entry.id())
+      new AccessKeyImportsAndHolds(state(), account, entry.id())
           .versions()
           .forEach(version -> changes().putIfChanged(version.withTrust(true)));
     }

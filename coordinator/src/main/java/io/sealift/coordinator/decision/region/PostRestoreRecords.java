@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HighestUsedVersion;
@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Computes the records that a restore appends to the journal after the backup's own records. They are written in the same
- * transaction, so no coordinator ever sees the backup without them.
+ * Computes the records that a restore appends to the journal after the backup's own records. They
+ * are written in the same transaction, so no coordinator ever sees the backup without them.
  *
  * <p>The records mark the journal as restored, suspend all access keys, shares and added regions,
  * and remove all tasks. Confined to one thread.
@@ -61,7 +61,7 @@ public final class PostRestoreRecords {
 
   private static boolean isAffected(Entity entity) {
     return entity instanceof Account
-        || entity instanceof CopyTask
+        || entity instanceof AgentTask
         || entity instanceof JoinTokens
         || (entity instanceof Region region && region.status() == Region.Status.ADDED)
         || entity instanceof Share

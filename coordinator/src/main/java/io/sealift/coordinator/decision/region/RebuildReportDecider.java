@@ -1,15 +1,15 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.scrub.ScrubScheduler;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
-import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.model.RegionId;
@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Handles agents' reports during a rebuild. An agent lists its store in pages, sorted by snapshot id, so each page covers a range of ids. If a snapshot in that range is not on the page, it is missing from the store.
+ * Handles agents' reports during a rebuild. An agent lists its store in pages, sorted by snapshot
+ * id, so each page covers a range of ids. If a snapshot in that range is not on the page, it is
+ * missing from the store.
  */
 public record RebuildReportDecider(DecisionContext context) implements Decider {
   /**
@@ -43,12 +45,12 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
    * is missing, the task runs again.
    */
   public void read(ManifestsRead read, Optional<Operation> asked) {
-    Optional<CopyTask> task = state().task(read.head().taskId());
+    Optional<AgentTask> task = state().task(read.head().taskId());
     if (asked.filter(found -> continues(found, read.last())).isEmpty() || task.isEmpty()) {
       changes().countFenced();
       return;
     }
-    Operation ended = compare(asked.get(), StoreComparison::end);
+    Operation ended = compare(asked.get(), StoreListingReconciler::end);
     Operation.Rebuild rebuild = (Operation.Rebuild) ended.kind();
     List<String> unused =
         rebuild.adopt().stream().filter(id -> !id.equals(RecoveryApi.Rebuild.ALL)).toList();
@@ -80,12 +82,13 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Runs one step of a {@link StoreComparison}, and saves its progress. A dry run reports the changes without applying them.
+   * Runs one step of a {@link StoreListingReconciler}, and saves its progress. A dry run reports
+   * the changes without applying them.
    */
-  private Operation compare(Operation operation, Consumer<StoreComparison> step) {
+  private Operation compare(Operation operation, Consumer<StoreListingReconciler> step) {
     Operation.Rebuild rebuild = (Operation.Rebuild) operation.kind();
-    Changes.Savepoint before = changes().savepoint();
-    StoreComparison comparison = new StoreComparison(context, operation);
+    BatchChanges.Savepoint before = changes().savepoint();
+    StoreListingReconciler comparison = new StoreListingReconciler(context, operation);
     step.accept(comparison);
     if (rebuild.effect() == Operation.Effect.TELL) {
       changes().undo(before);
@@ -119,7 +122,7 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
   }
 
   private static String words(Operation.Rebuild rebuild) {
-    RebuildTally tally = rebuild.tally();
+    RebuildProgress tally = rebuild.tally();
     return "%ssnapshots: %d added, %d known, %d lost, %d skipped; keys: %d added%s"
         .formatted(
             rebuild.effect() == Operation.Effect.ADD ? "" : "dry run, nothing was changed; ",

@@ -2,12 +2,12 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.scrub.ScrubScheduler;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.JoinTokenValidator;
@@ -15,13 +15,13 @@ import io.sealift.coordinator.rules.JoinedMachineAccessKeys;
 import io.sealift.coordinator.rules.RegionRemovalCheck;
 import io.sealift.coordinator.rules.RegionSettingsValidator;
 import io.sealift.coordinator.rules.RequestFieldValidator;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
@@ -94,7 +94,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
    *     {@code CONFLICT} if {@link RegionRemovalCheck} forbids the loss
    */
   public String decide(AccountId caller, RegionCommand command) {
-    new AccountResources(state(), caller).requireAdministrator();
+    new AccountScopedLookup(state(), caller).requireAdministrator();
     if (command instanceof RegionCommand.AddRegion add) {
       if (!state().regions().contains(add.region())) {
         changes().put(Region.added(state(), add.region(), add.generation()));
@@ -153,9 +153,9 @@ public record RegionDecider(DecisionContext context) implements Decider {
     }
     String operation =
         keepsRing
-            ? new StoreDecider(context)
+            ? new StoreAssignmentDecider(context)
                 .giveUp(caller, region, "keeps its key ring, and gave up its store")
-            : new KeyRingReplacement(context).giveUp(caller, region, Operation.Effect.ADD, true);
+            : new KeyRingLossDecider(context).giveUp(caller, region, Operation.Effect.ADD, true);
     Stream.of(RegionStore.KIND, PreexistingSnapshotsMarker.KIND, UnreadableSnapshotsMarker.KIND)
         .forEach(kind -> changes().remove(kind + region));
     Operation losses = state().operation(new CopyJobId(operation)).orElseThrow();
@@ -188,7 +188,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
   }
 
   private void change(RegionId region, RegionChange change) {
-    Changes.Savepoint before = changes().savepoint();
+    BatchChanges.Savepoint before = changes().savepoint();
     new ScrubScheduler(context).set(region, change);
     RegionSettings settings = RegionSettingsValidator.changed(state(), region, change);
     if (!settings.equals(RegionSettings.of(state(), region))) {
@@ -239,7 +239,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
         .forEach(image -> lifecycle().removeImage(image.imageId()));
     List.copyOf(state().snapshots().in(region))
         .forEach(disk -> lifecycle().discard(region, disk.snapshotId()));
-    removeAll(CopyTask.class, CopyTask.KIND, task -> task.region().equals(region));
+    removeAll(AgentTask.class, AgentTask.KIND, task -> task.region().equals(region));
     removeAll(
         PendingSnapshotDeletion.class,
         PendingSnapshotDeletion.KIND,
@@ -250,7 +250,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     removeAll(Quota.class, Quota.KIND, quota -> quota.region().equals(region));
     removeAll(KeyAlias.class, KeyAlias.KIND, alias -> alias.region().equals(region));
     for (RegionKey key : state().references().keysIn(region)) {
-      changes().remove(KeyProfile.KIND + key.description().keyId());
+      changes().remove(KeyAttributes.KIND + key.description().keyId());
       changes().remove(key.key());
     }
     new RegionRemovalCheck(state(), region)

@@ -6,8 +6,8 @@ import io.sealift.coordinator.decision.key.KeyChangePlanner;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
-import io.sealift.coordinator.rules.AccessKeyResources;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccessKeyImportsAndHolds;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
@@ -39,7 +39,10 @@ import java.util.TreeSet;
 public record RestoreDecider(DecisionContext context) implements Decider {
   private static final Duration RETRY = Duration.ofSeconds(30);
 
-  /** Starts comparing the restored catalogue with the region's store, if that comparison is due. The region must have an agent. */
+  /**
+   * Starts comparing the restored catalogue with the region's store, if that comparison is due. The
+   * region must have an agent.
+   */
   public void compare(RegionId region) {
     if (!Restore.awaitsComparison(state(), region)) {
       return;
@@ -95,10 +98,12 @@ public record RestoreDecider(DecisionContext context) implements Decider {
    * that the command lists. Returns the time of the restore. If no restore awaits confirmation, it
    * changes nothing and returns the current time.
    *
-   * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if {@code except} lists an unknown right, or with {@code CONFLICT} if the restore is already confirmed and a listed right is still active
+   * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if {@code
+   *     except} lists an unknown right, or with {@code CONFLICT} if the restore is already
+   *     confirmed and a listed right is still active
    */
   public String confirm(AccountId caller, Command.ConfirmRestore command) {
-    new AccountResources(state(), caller).requireAdministrator();
+    new AccountScopedLookup(state(), caller).requireAdministrator();
     Optional<Instant> since = UnconfirmedImageName.waitingSince(state());
     if (since.isEmpty()) {
       command.except().forEach(new RevokedRightsValidator(state())::require);
@@ -125,7 +130,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
           new RevocationLog(context).share(held.share());
         } else {
           new RevocationLog(context).accessKey(right.name(), true);
-          new AccessKeyResources(state(), right.account(), right.name())
+          new AccessKeyImportsAndHolds(state(), right.account(), right.name())
               .distrustedVersions()
               .forEach(changes()::put);
         }
@@ -167,7 +172,8 @@ public record RestoreDecider(DecisionContext context) implements Decider {
         }
       }
     }
-    // Accept rights that are already revoked. For example, an earlier partial confirmation may have removed a region and its access keys.
+    // Accept rights that are already revoked. For example, an earlier partial confirmation may have
+    // removed a region and its access keys.
     unknown.removeIf(new RevokedRightsValidator(state())::isWithdrawn);
     if (!unknown.isEmpty()) {
       throw RefusedException.notFound(

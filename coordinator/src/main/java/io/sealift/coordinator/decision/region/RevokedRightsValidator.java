@@ -10,7 +10,9 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TextSanitizer;
 
 /**
- * Checks that access keys, shares or regions are already revoked. Used when a user confirms a restore a second time, and lists rights to revoke in {@code except}. A repeated confirmation revokes nothing, so it must fail if a listed right still works.
+ * Checks that access keys, shares or regions are already revoked. Used when a user confirms a
+ * restore a second time, and lists rights to revoke in {@code except}. A repeated confirmation
+ * revokes nothing, so it must fail if a listed right still works.
  */
 record RevokedRightsValidator(ClusterState state) {
   /**

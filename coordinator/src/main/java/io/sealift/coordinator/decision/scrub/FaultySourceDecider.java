@@ -5,7 +5,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
 import io.sealift.coordinator.decision.lifecycle.SourceFailover;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -22,7 +22,9 @@ import java.util.Optional;
  */
 public record FaultySourceDecider(DecisionContext context) implements Decider {
   /**
-   * The maximum number of digest mismatch reports stored per snapshot and account. A limit is needed because an account can report with any number of access keys. At the limit, the oldest report is evicted.
+   * The maximum number of digest mismatch reports stored per snapshot and account. A limit is
+   * needed because an account can report with any number of access keys. At the limit, the oldest
+   * report is evicted.
    */
   static final int MAX_REPORTS = 1_000;
 
@@ -35,10 +37,13 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
 
   private static final int MOST_TRIES = 12;
 
-  /** Handles a failed copy task. If the source is at fault and another source is available, the copy switches to that source. Otherwise the target fails. */
-  public void failed(TargetCopy target, CopyTask task, FailureCode code, String reason) {
+  /**
+   * Handles a failed copy task. If the source is at fault and another source is available, the copy
+   * switches to that source. Otherwise the target fails.
+   */
+  public void failed(TargetCopy target, AgentTask task, FailureCode code, String reason) {
     List<Snapshot> sources = sources(target, task);
-    int segment = task.work() instanceof CopyTask.Segment work ? work.segment() : 0;
+    int segment = task.work() instanceof AgentTask.Segment work ? work.segment() : 0;
     sources.forEach(source -> checks().suspect(source.region(), source.snapshotId(), segment));
     if (sources.isEmpty() || !code.blamesSource()) {
       lifecycle().fail(target, code, reason);
@@ -58,7 +63,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   /**
    * Reports the sources of a task as faulty. Returns whether its target continues from other ones.
    */
-  public boolean reportAndFailOver(TargetCopy target, CopyTask task) {
+  public boolean reportAndFailOver(TargetCopy target, AgentTask task) {
     sources(target, task).forEach(source -> record(source, target.reporter()));
     return new SourceFailover(context).switchToBest(target);
   }
@@ -68,12 +73,13 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
    * that a source cannot block a copy by claiming to run a newer release. The old source is not
    * marked as faulty. Returns whether the source has changed.
    */
-  public boolean tryNextSource(CopyTask task) {
+  public boolean tryNextSource(AgentTask task) {
     Optional<TargetCopy> target =
         state().target(task.targetId()).filter(open -> !open.state().isEnd());
     if (target.isEmpty()
         || task.dispatch() < Math.min(MOST_TRIES, FEWEST_TRIES + target.get().failedAttempts())
-        || !(task.work() instanceof CopyTask.Segment || task.work() instanceof CopyTask.Prepare)) {
+        || !(task.work() instanceof AgentTask.Segment
+            || task.work() instanceof AgentTask.Prepare)) {
       return false;
     }
     List<Snapshot> sources = sources(target.get(), task);
@@ -82,9 +88,9 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
             .switchToNext(target.get().withFailedAttempt(), sources.get(0).region());
   }
 
-  private List<Snapshot> sources(TargetCopy target, CopyTask task) {
+  private List<Snapshot> sources(TargetCopy target, AgentTask task) {
     List<SnapshotId> disks =
-        task.work() instanceof CopyTask.Segment work
+        task.work() instanceof AgentTask.Segment work
             ? List.of(work.snapshotId())
             : SnapshotCommitBatch.of(state(), target);
     return disks.stream()

@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.scrub;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
@@ -15,7 +15,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
-import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.SnapshotVerificationProblem;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
@@ -32,8 +32,8 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   private static final CopyJobId SUSPICION = new CopyJobId("j-suspicion");
 
   /**
-   * The maximum number of pending checks of suspected damage in a region. Further suspicions are dropped, because
-   * another region could invent any number.
+   * The maximum number of pending checks of suspected damage in a region. Further suspicions are
+   * dropped, because another region could invent any number.
    */
   private static final int SUSPICIONS_PER_REGION = 32;
 
@@ -74,9 +74,9 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
     }
     SnapshotVerificationRange part =
         SnapshotVerificationRange.of(snapshot.committed().get(), snapshot.digest(), first, end);
-    var check = new CopyTask.Check(List.of(part), Optional.empty(), Optional.empty());
+    var check = new AgentTask.Check(List.of(part), Optional.empty(), Optional.empty());
     TargetId queue = new TargetId(SUSPICION, snapshot.region());
-    Collection<CopyTask> open = state().work().tasksOf(queue);
+    Collection<AgentTask> open = state().work().tasksOf(queue);
     if (open.size() < SUSPICIONS_PER_REGION
         && open.stream().noneMatch(task -> task.work().equals(check))) {
       lifecycle().startTask(queue, check);
@@ -90,19 +90,20 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
    * @param operation the running operation that the report names
    */
   public void verified(SnapshotsVerified report, Optional<Operation> operation) {
-    Optional<CopyTask> task = state().task(report.head().taskId());
-    if (task.isPresent() && task.get().work() instanceof CopyTask.Check check) {
+    Optional<AgentTask> task = state().task(report.head().taskId());
+    if (task.isPresent() && task.get().work() instanceof AgentTask.Check check) {
       long unchecked = 0;
       for (SnapshotVerificationRange part : check.snapshots()) {
-        List<SnapshotProblem> problems = record(part.snapshotId(), report);
+        List<SnapshotVerificationProblem> problems = record(part.snapshotId(), report);
         if (problems.isEmpty() && isWhole(part)) {
           check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
         }
-        // A snapshot may span several tasks, so only the task with segment 0 counts it as unchecked. A scrub's first failure always counts, so that the scrub cannot look complete.
+        // A snapshot may span several tasks, so only the task with segment 0 counts it as
+        // unchecked. A scrub's first failure always counts, so that the scrub cannot look complete.
         boolean isFirst = unchecked + check.reached().map(Scrub.Pass::unchecked).orElse(0L) == 0;
         if ((part.firstSegment() == 0 || isFirst)
             && !problems.isEmpty()
-            && problems.stream().noneMatch(SnapshotProblem::damage)) {
+            && problems.stream().noneMatch(SnapshotVerificationProblem::damage)) {
           unchecked++;
         }
       }
@@ -146,8 +147,9 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
     }
     String reasons =
         UntrustedText.allBy(
-            report.region(), report.problems().stream().map(SnapshotProblem::reason).toList());
-    boolean isDamaged = report.problems().stream().anyMatch(SnapshotProblem::damage);
+            report.region(),
+            report.problems().stream().map(SnapshotVerificationProblem::reason).toList());
+    boolean isDamaged = report.problems().stream().anyMatch(SnapshotVerificationProblem::damage);
     return operation.failed(isDamaged ? DAMAGED.formatted(reasons) : reasons, now());
   }
 
@@ -172,11 +174,11 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   }
 
   /** Records the damage of one snapshot, if there is any. Returns all its problems. */
-  private List<SnapshotProblem> record(SnapshotId id, SnapshotsVerified report) {
-    List<SnapshotProblem> problems =
+  private List<SnapshotVerificationProblem> record(SnapshotId id, SnapshotsVerified report) {
+    List<SnapshotVerificationProblem> problems =
         report.problems().stream().filter(problem -> problem.snapshotId().equals(id)).toList();
     problems.stream()
-        .filter(SnapshotProblem::damage)
+        .filter(SnapshotVerificationProblem::damage)
         .findFirst()
         .ifPresent(
             damage ->
@@ -201,7 +203,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
    *
    * @param unchecked how many of these snapshots could not be checked
    */
-  public void ended(CopyTask task, CopyTask.Check check, long unchecked) {
+  public void ended(AgentTask task, AgentTask.Check check, long unchecked) {
     changes().remove(task.key());
     check
         .reached()

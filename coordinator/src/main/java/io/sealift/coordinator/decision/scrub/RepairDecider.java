@@ -5,7 +5,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.decision.lifecycle.TargetPermissionChecker;
-import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.state.CopyJob;
@@ -37,10 +37,13 @@ import java.util.stream.Stream;
 
 /**
  * Starts repairs. A repair is a job that copies a healthy snapshot with the same plain bytes, with
- * the broken snapshot as its base. {@link TargetLifecycle} replaces the broken snapshot with the copy once the copy is durable.
+ * the broken snapshot as its base. {@link TargetLifecycle} replaces the broken snapshot with the
+ * copy once the copy is durable.
  */
 public record RepairDecider(DecisionContext context) implements Decider {
-  /** The maximum number of copies to consider as a repair source, to bound the time of one decision. */
+  /**
+   * The maximum number of copies to consider as a repair source, to bound the time of one decision.
+   */
   private static final int MAX_CANDIDATES = 200;
 
   public void startDue(List<Snapshot> damaged) {
@@ -83,7 +86,7 @@ public record RepairDecider(DecisionContext context) implements Decider {
    */
   public String requested(AccountId account, SnapshotRepairCommand.RepairImage request) {
     Image image =
-        new AccountResources(state(), account)
+        new AccountScopedLookup(state(), account)
             .requireImage(Optional.empty(), request.imageId().value());
     Optional<RegionId> from =
         request

@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.scrub;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
@@ -177,7 +177,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
       lifecycle()
           .startTask(
               new TargetId(SnapshotVerificationRange.SCRUB, scrub.region()),
-              new CopyTask.Check(checks, Optional.of(rate), Optional.of(reached)));
+              new AgentTask.Check(checks, Optional.of(rate), Optional.of(reached)));
     } else {
       changes().put(skipped == SKIPPED_PER_STEP ? scrub.at(reached) : scrub.ended(reached, now()));
     }

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /** Stores and removes the reports of the hosts that follow an account's images. */
 record HostReportDecider(DecisionContext context, AccountId account) implements Decider {
   /**
-   * The maximum number of hosts that may follow one image. The limit is per region, so that one site's access key
-   * cannot crowd out other sites.
+   * The maximum number of hosts that may follow one image. The limit is per region, so that one
+   * site's access key cannot crowd out other sites.
    */
   private static final int MOST_HOSTS = 200;
 

@@ -3,7 +3,7 @@ package io.sealift.coordinator.decision.version;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
+import io.sealift.coordinator.decision.lifecycle.ImageRemover;
 import io.sealift.coordinator.decision.lifecycle.SourceFailover;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.HoldValidator;
@@ -14,9 +14,9 @@ import io.sealift.coordinator.rules.ReplicationPlanner.ReplicaStatus;
 import io.sealift.coordinator.rules.ReplicationPlanner.Running;
 import io.sealift.coordinator.rules.ReplicationRetryPolicy;
 import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopySourceOverride;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -195,7 +195,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
             && sources.stream()
                 .map(Image::region)
                 .noneMatch(image.source().orElseThrow().region()::equals)
-            && state().work().tasksOf(target.id()).stream().anyMatch(CopyTask::isBlocked);
+            && state().work().tasksOf(target.id()).stream().anyMatch(AgentTask::isBlocked);
     return state().segments().plainBytes(target.snapshots()) == 0
         && !(target.state() instanceof TargetState.Paused)
         && (hasOtherSource
@@ -219,11 +219,12 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Restarts a copy that a user has cancelled, if the replication rule still requires the copy. Idempotent.
+   * Restarts a copy that a user has cancelled, if the replication rule still requires the copy.
+   * Idempotent.
    *
    * @param only if present, the copy is restarted only if its target is this region
-   * @return the job that makes or has made the copy, or the cancelled job if the copy cannot start yet. Empty if
-   *     no rule wants the copy
+   * @return the job that makes or has made the copy, or the cancelled job if the copy cannot start
+   *     yet. Empty if no rule wants the copy
    */
   public Optional<CopyJobId> retry(CopyJob job, Optional<RegionId> only) {
     RegionId region = job.targets().get(0);
@@ -280,7 +281,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
         .toList()
         .forEach(
             image ->
-                new ImageRemoval(context).delete(image, CatalogCommand.SnapshotRetention.DELETE));
+                new ImageRemover(context).delete(image, CatalogCommand.SnapshotRetention.DELETE));
     return due.isEmpty() ? pauses.stream().min(Comparator.naturalOrder()) : Optional.of(PAUSE);
   }
 }

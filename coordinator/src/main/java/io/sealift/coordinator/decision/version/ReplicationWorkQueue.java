@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.version;
 
-import io.sealift.coordinator.decision.batch.EngineTime;
+import io.sealift.coordinator.decision.batch.EngineClock;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.TimestampedId;
@@ -36,7 +36,7 @@ public final class ReplicationWorkQueue {
   /**
    * Sets when the name's replication rule is applied next, replacing any earlier schedule.
    *
-   * @param time an {@link EngineTime}; empty to apply the rule only when the name changes
+   * @param time an {@link EngineClock}; empty to apply the rule only when the name changes
    */
   public void scheduleAt(ImageNameId nameId, Optional<Instant> time) {
     Optional.ofNullable(waiting.remove(nameId)).ifPresent(byTime::remove);

@@ -3,7 +3,7 @@ package io.sealift.coordinator.decision.version;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
+import io.sealift.coordinator.decision.lifecycle.ImageRemover;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
 import io.sealift.coordinator.rules.DeletionValidator;
@@ -106,7 +106,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Removes the name's replication rule. Afterwards no version waits for other regions, but an unsigned version must still be released manually. Running copies go on as ordinary jobs.
+   * Removes the name's replication rule. Afterwards no version waits for other regions, but an
+   * unsigned version must still be released manually. Running copies go on as ordinary jobs.
    */
   private String stop(ImageVersions named) {
     if (named.rule().isEmpty()) {
@@ -268,13 +269,15 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       if (region.isPresent()) {
         DeletionValidator.requireNotKept(state(), image);
       }
-      new ImageRemoval(context).delete(image, delete.snapshots());
+      new ImageRemover(context).delete(image, delete.snapshots());
     }
     return Integer.toString(images.size());
   }
 
   /**
-   * Returns the versions to delete. Unless {@code all} is set, a name without a version number is accepted only if it has exactly one version. Otherwise retrying the command would delete a second version.
+   * Returns the versions to delete. Unless {@code all} is set, a name without a version number is
+   * accepted only if it has exactly one version. Otherwise retrying the command would delete a
+   * second version.
    */
   private static List<Version> chosen(ImageReference reference, boolean all) {
     if (reference.number().isPresent()) {
@@ -297,7 +300,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Refuses to delete by digest if several versions have that digest. Otherwise retrying the command would delete a second version.
+   * Refuses to delete by digest if several versions have that digest. Otherwise retrying the
+   * command would delete a second version.
    */
   private static void requireSingle(ImageVersions named, ImageDigest digest) {
     List<String> versions =

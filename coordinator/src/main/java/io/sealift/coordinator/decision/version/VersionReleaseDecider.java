@@ -6,8 +6,8 @@ import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.ReleasableVersions;
 import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.ImageNameRecord;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Releases, withdraws and rolls back the versions of a name. Under a replication rule, {@code
- * latest} moves only to a version that all required regions have, unless a user forces the release. Regions that have been absent for too long are not waited for.
+ * latest} moves only to a version that all required regions have, unless a user forces the release.
+ * Regions that have been absent for too long are not waited for.
  */
 public record VersionReleaseDecider(DecisionContext context, ImageVersions named)
     implements Decider {
@@ -38,7 +39,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Moves one version to the status {@code READY} or {@code RELEASED}, as the replication rule allows. If no version can advance, selects the next release candidate and returns false.
+   * Moves one version to the status {@code READY} or {@code RELEASED}, as the replication rule
+   * allows. If no version can advance, selects the next release candidate and returns false.
    */
   boolean advance(ReplicationPlanner copies) {
     followSignatures();
@@ -84,7 +86,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Removes versions that lack a required signature from the release queue, and requeues versions that have since been signed.
+   * Removes versions that lack a required signature from the release queue, and requeues versions
+   * that have since been signed.
    */
   void followSignatures() {
     for (Version version : named.newestFirst().toList()) {
@@ -196,10 +199,11 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
     ledger().changeStatus(version, to);
     named
         .images(version.id())
-        .map(image -> ImageProfile.of(state(), image.imageId()))
-        .filter(profile -> profile.status() == ImageProfile.Status.DEPRECATED)
+        .map(image -> ExtendedImageAttributes.of(state(), image.imageId()))
+        .filter(profile -> profile.status() == ExtendedImageAttributes.Status.DEPRECATED)
         .toList()
-        .forEach(profile -> changes().put(profile.withStatus(ImageProfile.Status.CURRENT)));
+        .forEach(
+            profile -> changes().put(profile.withStatus(ExtendedImageAttributes.Status.CURRENT)));
   }
 
   void requireConfirmed() {
@@ -225,7 +229,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
           .remedy("to go back one version", "image rollback", named.latest().orElseThrow().id());
     }
     for (Version equal : withdrawnWith(version)) {
-      // Move `latest` back only if it points to this version. A version with the same build may be newer and still unreleased, for example after a restore.
+      // Move `latest` back only if it points to this version. A version with the same build may be
+      // newer and still unreleased, for example after a restore.
       if (equal.number() == latest()) {
         stepBack(equal, force);
       }
@@ -254,7 +259,9 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
 
   /**
    * Returns the versions to withdraw together with this one: all with the same build. They are
-   * sorted oldest first, so that {@code latest} never falls back to one of them. Refuses to withdraw an unfinished version if that would also withdraw a finished one, because an importer can claim any digest.
+   * sorted oldest first, so that {@code latest} never falls back to one of them. Refuses to
+   * withdraw an unfinished version if that would also withdraw a finished one, because an importer
+   * can claim any digest.
    */
   private List<Version> withdrawnWith(Version version) {
     List<Version> equal = named.equalTo(version);
@@ -303,7 +310,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Moves {@code latest} back to the previous released version, skipping versions that no region can use.
+   * Moves {@code latest} back to the previous released version, skipping versions that no region
+   * can use.
    */
   private void stepBack(Version latest, boolean force) {
     List<Version> earlier = earlier(latest);

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.state.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
@@ -52,7 +52,7 @@ public record CatalogEntry(
     String name,
     CopyJobId jobId,
     Instant createdAt,
-    Optional<SnapshotProfile> profile,
+    Optional<SnapshotAttributes> profile,
     Optional<ImageDetails> image) {
   /**
    * The maximum number of publisher signatures in an entry, to bound the manifest's size. The
@@ -65,7 +65,7 @@ public record CatalogEntry(
       JsonMessageCodec.lenient(CatalogEntry.class);
 
   // Matches the signature, which is the last JSON field. All the remaining text is signed,
-// including fields that this Sealift release does not know.
+  // including fields that this Sealift release does not know.
   private static final Pattern SIGNATURE = Pattern.compile(",\"signature\":\"([^\"]*)\"}\\z");
 
   /**
@@ -73,13 +73,14 @@ public record CatalogEntry(
    *
    * @param disks all its disks in order, including this snapshot
    * @param signatures the version's first publisher signatures, in base64; absent if it has none
-   * @param unsigned true if the version lacked a signature that its replication rule required, and otherwise absent
+   * @param unsigned true if the version lacked a signature that its replication rule required, and
+   *     otherwise absent
    * @param versionCreatedAt absent unless the version is older than this image
    */
   public record ImageDetails(
       ImageId imageId,
       Image.Attributes attributes,
-      ImageProfile.Traits traits,
+      ExtendedImageAttributes.Traits traits,
       Optional<Image.Source> source,
       CopyJobId jobId,
       Instant createdAt,
@@ -128,7 +129,7 @@ public record CatalogEntry(
         place.jobId(),
         snapshot.createdAt(),
         state
-            .find(SnapshotProfile.class, SnapshotProfile.KIND + place.snapshotId())
+            .find(SnapshotAttributes.class, SnapshotAttributes.KIND + place.snapshotId())
             .map(profile -> profile.withSnapshotId(id)),
         image);
   }
@@ -146,7 +147,7 @@ public record CatalogEntry(
     return new ImageDetails(
         image.imageId(),
         image.attributes(),
-        ImageProfile.of(state, image.imageId()).traits(),
+        ExtendedImageAttributes.of(state, image.imageId()).traits(),
         image.source(),
         image.jobId(),
         image.createdAt(),
@@ -168,7 +169,10 @@ public record CatalogEntry(
             : Optional.empty());
   }
 
-  /** Signs and serializes this entry for storage in a manifest. The signature is valid only for the given region. */
+  /**
+   * Signs and serializes this entry for storage in a manifest. The signature is valid only for the
+   * given region.
+   */
   public SerializedCatalogEntry signed(TextSigner signer, RegionId region) {
     String text = new String(CODEC.encode(this), StandardCharsets.UTF_8);
     return new SerializedCatalogEntry(

@@ -12,7 +12,7 @@ import io.sealift.coordinator.state.index.Indexes;
 import io.sealift.coordinator.state.index.JobIndex;
 import io.sealift.coordinator.state.index.OpenWorkIndex;
 import io.sealift.coordinator.state.index.PendingDeletionIndex;
-import io.sealift.coordinator.state.index.ReferenceIndex;
+import io.sealift.coordinator.state.index.ReverseReferenceIndex;
 import io.sealift.coordinator.state.index.RosStackDeadlineIndex;
 import io.sealift.coordinator.state.index.SegmentIndex;
 import io.sealift.coordinator.state.index.SegmentQueue;
@@ -97,7 +97,7 @@ public final class ClusterState extends EntityLookup {
     return indexes.changedRegions();
   }
 
-  public ReferenceIndex references() {
+  public ReverseReferenceIndex references() {
     return indexes.references();
   }
 

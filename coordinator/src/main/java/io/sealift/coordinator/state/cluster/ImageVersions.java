@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/** Queries the versions of one image name. All APIs use this class to resolve {@code latest}.
+/**
+ * Queries the versions of one image name. All APIs use this class to resolve {@code latest}.
  *
  * @param viewer the querying account, which sees only its own images and those shared with it
  */
@@ -86,7 +87,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .orElseThrow();
   }
 
-  /** Returns the version's region of origin: the import region or the copy source of its oldest image. */
+  /**
+   * Returns the version's region of origin: the import region or the copy source of its oldest
+   * image.
+   */
   public RegionId originRegion(VersionId version) {
     Image oldest =
         images(version)
@@ -113,7 +117,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         : Optional.empty();
   }
 
-  /** Whether any image of the version was created successfully, even if it has been damaged or lost since. */
+  /**
+   * Whether any image of the version was created successfully, even if it has been damaged or lost
+   * since.
+   */
   public boolean isFinished(Version version) {
     return images(version.id()).anyMatch(Image::isFinished);
   }
@@ -126,7 +133,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return version.has(Status.RELEASED) && isFinished(version);
   }
 
-  /** Returns the highest released version, even if it is damaged or its key is disabled. Users must never silently get an older version.
+  /**
+   * Returns the highest released version, even if it is damaged or its key is disabled. Users must
+   * never silently get an older version.
    */
   public Optional<Version> latest() {
     return newestFirst().filter(this::isReleased).findFirst();
@@ -160,7 +169,13 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
             .count();
   }
 
-  /** Whether the replication rule should replace a lost image of this version, even in a region that the rule does not cover. <p>If the region has an image of the version, that image must be lost or have a replacement job. Otherwise, the region must have lost an older version that was imported there. The second case arises after a restore, because the backup has no record of newer images.
+  /**
+   * Whether the replication rule should replace a lost image of this version, even in a region that
+   * the rule does not cover.
+   *
+   * <p>If the region has an image of the version, that image must be lost or have a replacement
+   * job. Otherwise, the region must have lost an older version that was imported there. The second
+   * case arises after a restore, because the backup has no record of newer images.
    */
   public boolean isRefilled(VersionId version, RegionId region) {
     return in(version, region)
@@ -185,13 +200,18 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .toList();
   }
 
-  /** Whether every required region has a usable image of the version. If no region is required, a usable image must exist in at least one region.
+  /**
+   * Whether every required region has a usable image of the version. If no region is required, a
+   * usable image must exist in at least one region.
    */
   public boolean isComplete(VersionId version, List<RegionId> required) {
     return lacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
   }
 
-  /** Returns the regions that prevent a rollback to this version. A required region prevents it if the rollback would leave that region without a released version. If all images of the version are unusable, returns the regions of those images.
+  /**
+   * Returns the regions that prevent a rollback to this version. A required region prevents it if
+   * the rollback would leave that region without a released version. If all images of the version
+   * are unusable, returns the regions of those images.
    */
   public List<RegionId> rollbackObstacles(VersionId version, List<RegionId> required) {
     if (images(version).noneMatch(this::isUsable)) {
@@ -278,7 +298,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return claimedBuilds(version).map(Build::normalized).distinct();
   }
 
-  /** Maps each duplicate version to the oldest version with the same build. Includes unfinished imports.
+  /**
+   * Maps each duplicate version to the oldest version with the same build. Includes unfinished
+   * imports.
    */
   public Map<VersionId, VersionId> duplicates() {
     Map<Build, VersionId> firsts = new HashMap<>();
@@ -311,7 +333,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .isPresent();
   }
 
-  /** Whether any image of the version has exactly these disk digests. The unverified digests of an unfinished import also count. */
+  /**
+   * Whether any image of the version has exactly these disk digests. The unverified digests of an
+   * unfinished import also count.
+   */
   public boolean hasDiskDigests(VersionId version, List<DiskDigest> digests) {
     return images(version)
         .map(image -> image.disks(state).map(Snapshot::digest).toList())

@@ -50,7 +50,10 @@ public final class AccessKeyIndex {
     return Collections.unmodifiableSet(producing);
   }
 
-  /** Whether this use of an access key should be written to the journal. It is skipped if the recorded last use is less than {@link AccessKeyUse#PRECISION} earlier or later. Comparing in both directions lets a wrong future timestamp be corrected.
+  /**
+   * Whether this use of an access key should be written to the journal. It is skipped if the
+   * recorded last use is less than {@link AccessKeyUse#PRECISION} earlier or later. Comparing in
+   * both directions lets a wrong future timestamp be corrected.
    */
   public boolean isNewUse(String accessKeyId, Instant at) {
     return ownerOf(accessKeyId).isPresent()

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
@@ -24,7 +24,7 @@ public final class ChangedRegions {
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
     @Nullable Entity entity = after == null ? before : after;
-    if (entity instanceof CopyTask task) {
+    if (entity instanceof AgentTask task) {
       regions.add(task.region());
     } else if (entity instanceof TargetCopy target) {
       regions.add(target.region());

@@ -83,7 +83,10 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     return true;
   }
 
-  /** Returns the index of the chunk in which the item belongs: the last chunk that starts at or before the item, or 0 if there is none. */
+  /**
+   * Returns the index of the chunk in which the item belongs: the last chunk that starts at or
+   * before the item, or 0 if there is none.
+   */
   private int chunkOf(T item) {
     int low = 0;
     int high = chunks.size() - 1;
@@ -121,7 +124,8 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   /**
    * Returns the first item that passes a test.
    *
-   * @param isReached a monotonic predicate: once true for an item, it must be true for all later items
+   * @param isReached a monotonic predicate: once true for an item, it must be true for all later
+   *     items
    */
   Optional<T> first(Predicate<T> isReached) {
     int number = SortedLists.firstIn(chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
@@ -135,7 +139,8 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     return stream().iterator();
   }
 
-  /** Returns a view in reverse order. The view becomes invalid when the set is modified.
+  /**
+   * Returns a view in reverse order. The view becomes invalid when the set is modified.
    *
    * @param shown converts each item when it is read
    */

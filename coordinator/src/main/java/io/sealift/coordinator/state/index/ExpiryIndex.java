@@ -111,7 +111,9 @@ public final class ExpiryIndex {
     return before(outcomes, time);
   }
 
-  /** Returns the journal keys of the request tokens that are older than this time. Tokens of running jobs are excluded.
+  /**
+   * Returns the journal keys of the request tokens that are older than this time. Tokens of running
+   * jobs are excluded.
    */
   public Stream<String> requestsBefore(Instant time) {
     // Filter out tokens of running jobs here too: only a job's original token is set aside in

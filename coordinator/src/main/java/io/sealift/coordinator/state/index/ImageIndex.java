@@ -3,8 +3,8 @@ package io.sealift.coordinator.state.index;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
@@ -54,10 +54,13 @@ public final class ImageIndex {
   }
 
   // Identifies an index bucket. The status ignores outages of the region's store or key ring, so
-// that an outage does not require re-indexing all of the region's images.
+  // that an outage does not require re-indexing all of the region's images.
   private record BucketKey(AccountId viewer, Relation relation, ImageStatus status) {}
 
-  /** The statuses of intact images. They are overridden while the region's store or key ring is missing. */
+  /**
+   * The statuses of intact images. They are overridden while the region's store or key ring is
+   * missing.
+   */
   private static final Set<ImageStatus> INTACT =
       EnumSet.of(
           ImageStatus.AVAILABLE,
@@ -116,18 +119,20 @@ public final class ImageIndex {
       reshelve(nameIndex.images(id));
     }
     if (before instanceof Image image) {
-      remove(image, ImageProfile.of(state, image.imageId()));
-    } else if (before instanceof ImageProfile profile) {
+      remove(image, ExtendedImageAttributes.of(state, image.imageId()));
+    } else if (before instanceof ExtendedImageAttributes profile) {
       imageOf(profile).ifPresent(image -> remove(image, profile));
-    } else if (after instanceof ImageProfile profile) {
-      imageOf(profile).ifPresent(image -> remove(image, ImageProfile.of(profile.imageId())));
+    } else if (after instanceof ExtendedImageAttributes profile) {
+      imageOf(profile)
+          .ifPresent(image -> remove(image, ExtendedImageAttributes.of(profile.imageId())));
     }
     if (after instanceof Image image) {
-      add(image, ImageProfile.of(state, image.imageId()));
-    } else if (after instanceof ImageProfile profile) {
+      add(image, ExtendedImageAttributes.of(state, image.imageId()));
+    } else if (after instanceof ExtendedImageAttributes profile) {
       imageOf(profile).ifPresent(image -> add(image, profile));
-    } else if (before instanceof ImageProfile profile) {
-      imageOf(profile).ifPresent(image -> add(image, ImageProfile.of(profile.imageId())));
+    } else if (before instanceof ExtendedImageAttributes profile) {
+      imageOf(profile)
+          .ifPresent(image -> add(image, ExtendedImageAttributes.of(profile.imageId())));
     }
   }
 
@@ -139,9 +144,9 @@ public final class ImageIndex {
     Share share = after == null ? Objects.requireNonNull(before) : after;
     List<Image> covered =
         nameIndex.coveredBy(share.subject()).flatMap(id -> state.image(id).stream()).toList();
-    covered.forEach(image -> remove(image, ImageProfile.of(state, image.imageId())));
+    covered.forEach(image -> remove(image, ExtendedImageAttributes.of(state, image.imageId())));
     shareIndex.changed(before, after);
-    covered.forEach(image -> add(image, ImageProfile.of(state, image.imageId())));
+    covered.forEach(image -> add(image, ExtendedImageAttributes.of(state, image.imageId())));
   }
 
   /** Returns the shares that give access to the image. An unfinished image has none. */
@@ -169,17 +174,17 @@ public final class ImageIndex {
           .image(id)
           .ifPresent(
               image -> {
-                remove(image, ImageProfile.of(state, id));
-                add(image, ImageProfile.of(state, id));
+                remove(image, ExtendedImageAttributes.of(state, id));
+                add(image, ExtendedImageAttributes.of(state, id));
               });
     }
   }
 
-  private Optional<Image> imageOf(ImageProfile profile) {
+  private Optional<Image> imageOf(ExtendedImageAttributes profile) {
     return state.image(profile.imageId());
   }
 
-  private void add(Image image, ImageProfile profile) {
+  private void add(Image image, ExtendedImageAttributes profile) {
     if (image.status() == ImageStatus.AVAILABLE
         && isWithdrawn(Version.of(state, image.version()))) {
       otherStatuses.put(image.imageId(), ImageStatus.DEPRECATED);
@@ -198,7 +203,7 @@ public final class ImageIndex {
     image.snapshots().forEach(snapshot -> SetMultimaps.add(users, snapshot, image.imageId()));
   }
 
-  private void remove(Image image, ImageProfile profile) {
+  private void remove(Image image, ExtendedImageAttributes profile) {
     shelves(image, profile)
         .forEach(shelf -> SetMultimaps.remove(shelvesIn(image.region()), shelf, image));
     SetMultimaps.remove(underKey, image.keyReference(), image.imageId());
@@ -213,7 +218,7 @@ public final class ImageIndex {
    * Returns the keys of the index buckets that contain the image: one for its owner, and one for
    * each account that it is shared with.
    */
-  private List<BucketKey> shelves(Image image, ImageProfile profile) {
+  private List<BucketKey> shelves(Image image, ExtendedImageAttributes profile) {
     ImageStatus status =
         otherStatuses.getOrDefault(image.imageId(), ImageStatusResolver.own(image, profile));
     List<BucketKey> all = new ArrayList<>();

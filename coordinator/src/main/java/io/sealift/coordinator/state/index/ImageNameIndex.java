@@ -21,7 +21,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes image names by account, and versions and images by name. Also tracks changes to names that have a replication rule.
+/**
+ * Indexes image names by account, and versions and images by name. Also tracks changes to names
+ * that have a replication rule.
  */
 public final class ImageNameIndex {
 
@@ -113,7 +115,9 @@ public final class ImageNameIndex {
     return Collections.unmodifiableNavigableSet(withRules);
   }
 
-  /** Returns and clears the set of changed image names. Only names that have a replication rule are tracked. Only the engine may call this method.
+  /**
+   * Returns and clears the set of changed image names. Only names that have a replication rule are
+   * tracked. Only the engine may call this method.
    */
   public Set<ImageNameId> takeChanged() {
     Set<ImageNameId> taken = changed;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.CopyTask.Segment;
+import io.sealift.coordinator.state.AgentTask;
+import io.sealift.coordinator.state.AgentTask.Segment;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Operation;
@@ -50,7 +50,7 @@ public final class OpenWorkIndex {
   private final TreeMap<TargetId, OpenTarget> open = new TreeMap<>();
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
   private final Map<SnapshotId, TargetId> owners = new HashMap<>();
-  private final TreeMap<TargetId, TreeMap<TaskId, CopyTask>> tasks = new TreeMap<>();
+  private final TreeMap<TargetId, TreeMap<TaskId, AgentTask>> tasks = new TreeMap<>();
   private final Map<Segment, TaskId> tasksBySegment = new HashMap<>();
   private final TreeMap<RegionId, Integer> dispatchedSegments = new TreeMap<>();
 
@@ -65,8 +65,8 @@ public final class OpenWorkIndex {
   void changed(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof TargetCopy || after instanceof TargetCopy) {
       targetChanged((TargetCopy) before, (TargetCopy) after);
-    } else if (before instanceof CopyTask || after instanceof CopyTask) {
-      taskChanged((CopyTask) before, (CopyTask) after);
+    } else if (before instanceof AgentTask || after instanceof AgentTask) {
+      taskChanged((AgentTask) before, (AgentTask) after);
     } else if (before instanceof Operation || after instanceof Operation) {
       operationChanged((Operation) before, (Operation) after);
     } else if (before instanceof SealedSegment sealed && after == null) {
@@ -138,7 +138,7 @@ public final class OpenWorkIndex {
     }
   }
 
-  private void taskChanged(@Nullable CopyTask before, @Nullable CopyTask after) {
+  private void taskChanged(@Nullable AgentTask before, @Nullable AgentTask after) {
     if (before != null) {
       forget(before);
     }
@@ -147,15 +147,15 @@ public final class OpenWorkIndex {
       if (after.work() instanceof Segment work) {
         tasksBySegment.put(work, after.taskId());
         pendingOf(work.snapshotId()).ifPresent(set -> set.remove(work));
-        if (after.phase() == CopyTask.Phase.DISPATCHED) {
+        if (after.phase() == AgentTask.Phase.DISPATCHED) {
           dispatchedSegments.merge(after.region(), 1, Integer::sum);
         }
       }
     }
   }
 
-  private void forget(CopyTask task) {
-    @Nullable TreeMap<TaskId, CopyTask> ofTarget = tasks.get(task.targetId());
+  private void forget(AgentTask task) {
+    @Nullable TreeMap<TaskId, AgentTask> ofTarget = tasks.get(task.targetId());
     if (ofTarget != null) {
       ofTarget.remove(task.taskId());
       if (ofTarget.isEmpty()) {
@@ -164,7 +164,7 @@ public final class OpenWorkIndex {
     }
     if (task.work() instanceof Segment work) {
       tasksBySegment.remove(work, task.taskId());
-      if (task.phase() == CopyTask.Phase.DISPATCHED) {
+      if (task.phase() == AgentTask.Phase.DISPATCHED) {
         dispatchedSegments.merge(task.region(), -1, Integer::sum);
       }
       if (state.find(SealedSegment.key(work.snapshotId(), work.segment())).isEmpty()) {
@@ -224,20 +224,22 @@ public final class OpenWorkIndex {
   }
 
   /** Returns the tasks of a target, or of the operation or deletion with this id and region. */
-  public Collection<CopyTask> tasksOf(TargetId id) {
-    @Nullable SortedMap<TaskId, CopyTask> ofTarget = tasks.get(id);
+  public Collection<AgentTask> tasksOf(TargetId id) {
+    @Nullable SortedMap<TaskId, AgentTask> ofTarget = tasks.get(id);
     return ofTarget == null
         ? Collections.emptyList()
         : Collections.unmodifiableCollection(ofTarget.values());
   }
 
-  /** Returns an unfinished target's progress in plain bytes: its finished segments, plus the reported progress of its running segments.
+  /**
+   * Returns an unfinished target's progress in plain bytes: its finished segments, plus the
+   * reported progress of its running segments.
    *
    * @param reported how many bytes agents have reported for a task
    */
   public long bytesDone(TargetCopy target, ToLongFunction<TaskId> reported) {
     long sum = segmentIndex.plainBytes(target.snapshots());
-    for (CopyTask task : tasksOf(target.id())) {
+    for (AgentTask task : tasksOf(target.id())) {
       long bytes = reported.applyAsLong(task.taskId());
       if (bytes > 0 && task.work() instanceof Segment segment) {
         sum += Math.min(bytes, openBytes(segment));
@@ -250,7 +252,7 @@ public final class OpenWorkIndex {
    * Returns the segment's length in plain bytes, or 0 if it is already finished. This is the most
    * that the segment can still add to the progress.
    */
-  public long openBytes(CopyTask.Segment work) {
+  public long openBytes(AgentTask.Segment work) {
     return segmentIndex.of(work.snapshotId()).containsKey(work.segment())
         ? 0
         : state

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
@@ -31,14 +31,14 @@ public final class PendingDeletionIndex {
     if (before instanceof PendingSnapshotDeletion garbage) {
       counts.merge(garbage.region(), -1, Integer::sum);
       leave(garbage);
-    } else if (before instanceof CopyTask task && task.work() instanceof CopyTask.Delete delete) {
+    } else if (before instanceof AgentTask task && task.work() instanceof AgentTask.Delete delete) {
       delete.snapshots().forEach(handedOut::remove);
       delete.snapshots().forEach(this::enter);
     }
     if (after instanceof PendingSnapshotDeletion garbage) {
       counts.merge(garbage.region(), 1, Integer::sum);
       enter(garbage.snapshotId());
-    } else if (after instanceof CopyTask task && task.work() instanceof CopyTask.Delete delete) {
+    } else if (after instanceof AgentTask task && task.work() instanceof AgentTask.Delete delete) {
       handedOut.addAll(delete.snapshots());
       delete.snapshots().forEach(id -> garbage(id).forEach(this::leave));
     }
@@ -61,7 +61,10 @@ public final class PendingDeletionIndex {
     SetMultimaps.remove(waiting, garbage.region(), garbage.snapshotId());
   }
 
-  /** Returns the region's snapshots that await deletion and have no deletion task yet, ordered by id. */
+  /**
+   * Returns the region's snapshots that await deletion and have no deletion task yet, ordered by
+   * id.
+   */
   public NavigableSet<SnapshotId> waiting(RegionId region) {
     return Collections.unmodifiableNavigableSet(
         waiting.getOrDefault(region, Collections.emptyNavigableSet()));

@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes each {@link RosStack} (a multi-region copy of the ROS API) by the time of its rollback,
- * timeout or deletion. All times are in {@code EngineTime}.
+ * timeout or deletion. All times are in {@code EngineClock}.
  */
 public final class RosStackDeadlineIndex {
-  /** A {@link RosStack} and its queue entry, which holds its deadline or deletion time. The entry is empty if nothing is scheduled.
+  /**
+   * A {@link RosStack} and its queue entry, which holds its deadline or deletion time. The entry is
+   * empty if nothing is scheduled.
    */
   private record QueuedStack(RosStack stack, Optional<TimestampedId<CopyJobId>> entry) {}
 
@@ -143,7 +145,9 @@ public final class RosStackDeadlineIndex {
     return before(deleted, time);
   }
 
-  /** Returns the most recent deletion time among the deleted stacks that are still in the journal. */
+  /**
+   * Returns the most recent deletion time among the deleted stacks that are still in the journal.
+   */
   public Optional<Instant> newest() {
     return deleted.isEmpty() ? Optional.empty() : Optional.of(deleted.last().at());
   }

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.RateLimit;
@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * then the oldest target. Selection does not scan all targets.
  */
 public final class SegmentQueue {
-  /** A target gets no new tasks once this many of its tasks are blocked by an outage. With fewer, the fault may be limited to single segments, so copying continues.
+  /**
+   * A target gets no new tasks once this many of its tasks are blocked by an outage. With fewer,
+   * the fault may be limited to single segments, so copying continues.
    */
   private static final int SEVERAL = 3;
 
@@ -181,10 +183,10 @@ public final class SegmentQueue {
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
-    if (before instanceof CopyTask task) {
+    if (before instanceof AgentTask task) {
       changed(task.targetId());
     }
-    if (after instanceof CopyTask task) {
+    if (after instanceof AgentTask task) {
       changed(task.targetId());
     } else if (after instanceof CopyJob job) {
       job.targets().forEach(region -> changed(new TargetId(job.jobId(), region)));

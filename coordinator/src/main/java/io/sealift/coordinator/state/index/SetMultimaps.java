@@ -40,7 +40,9 @@ final class SetMultimaps {
     }
   }
 
-  /** Removes a value that was inserted with {@link #add}. Unlike {@link #remove}, this method handles the immutable singleton sets that {@code add} creates.
+  /**
+   * Removes a value that was inserted with {@link #add}. Unlike {@link #remove}, this method
+   * handles the immutable singleton sets that {@code add} creates.
    */
   static <K, V> void removeAdded(Map<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.get(key);

@@ -17,7 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes the shares that grant access to each image, either directly or through its version or name. {@link ImageIndex#relation} uses them to decide which accounts see the image.
+/**
+ * Indexes the shares that grant access to each image, either directly or through its version or
+ * name. {@link ImageIndex#relation} uses them to decide which accounts see the image.
  */
 public final class ShareIndex {
   private final Map<Subject, List<Share>> shares = new HashMap<>();
@@ -44,7 +46,10 @@ public final class ShareIndex {
     return List.copyOf(shares.getOrDefault(subject, List.of()));
   }
 
-  /** Returns the shares that give access to this version: first the shares of the whole image name, then those of the version itself. */
+  /**
+   * Returns the shares that give access to this version: first the shares of the whole image name,
+   * then those of the version itself.
+   */
   public Stream<Share> covering(VersionId version) {
     return Stream.of(Subject.of(version.nameId()), Subject.of(version))
         .flatMap(subject -> naming(subject).stream());
@@ -64,7 +69,10 @@ public final class ShareIndex {
     return List.copyOf(widest.values());
   }
 
-  /** Returns the access rights that let {@code reader} read the image, for use in a ticket. The set is empty for the owner. If several shares apply, the broadest is used (name, then version, then image), because revoking it also revokes the narrower ones.
+  /**
+   * Returns the access rights that let {@code reader} read the image, for use in a ticket. The set
+   * is empty for the owner. If several shares apply, the broadest is used (name, then version, then
+   * image), because revoking it also revokes the narrower ones.
    *
    * @throws RefusedException with {@code NOT_FOUND} if the reader is not the owner, and has no
    *     share

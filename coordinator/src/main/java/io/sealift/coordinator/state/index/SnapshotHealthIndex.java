@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes snapshots for scrubbing and repair. For each region, it lists the snapshots to scrub, oldest first, and the damaged snapshots. It also groups the finished copies of each imported disk, as sources for repairs.
+/**
+ * Indexes snapshots for scrubbing and repair. For each region, it lists the snapshots to scrub,
+ * oldest first, and the damaged snapshots. It also groups the finished copies of each imported
+ * disk, as sources for repairs.
  */
 public final class SnapshotHealthIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST =
@@ -109,7 +112,8 @@ public final class SnapshotHealthIndex {
    * Returns the account's other snapshots that have this status and descend from the same imported
    * disk.
    *
-   * <p>Matching by digest would be unsafe: a malicious importer and region could claim the digest of an image that they may not read, and then receive its data through a repair.
+   * <p>Matching by digest would be unsafe: a malicious importer and region could claim the digest
+   * of an image that they may not read, and then receive its data through a repair.
    */
   public Stream<Snapshot> copiesOf(Snapshot snapshot, Snapshot.Status status) {
     return SetMultimaps.of(copies, ContentKey.of(snapshot)).stream()

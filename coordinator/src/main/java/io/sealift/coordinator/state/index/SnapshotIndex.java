@@ -4,7 +4,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -19,7 +19,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes snapshots by account and region, ordered by age, and by the disk that they were taken from.
+/**
+ * Indexes snapshots by account and region, ordered by age, and by the disk that they were taken
+ * from.
  */
 public final class SnapshotIndex {
   public static final Comparator<Snapshot> NEWEST_FIRST =
@@ -60,7 +62,7 @@ public final class SnapshotIndex {
           .add(snapshot);
       place(snapshot);
     }
-    if ((after == null ? before : after) instanceof SnapshotProfile profile) {
+    if ((after == null ? before : after) instanceof SnapshotAttributes profile) {
       state.snapshot(profile.snapshotId()).ifPresent(this::place);
     }
     for (SnapshotId id : copiedInRegion(before)) {
@@ -87,13 +89,16 @@ public final class SnapshotIndex {
             id -> ofDisks.computeIfAbsent(id, key -> new TreeSet<>()).add(snapshot.snapshotId()));
   }
 
-  /** If the snapshot was created by the ECS action {@code CreateSnapshot}, returns its source. Such snapshots have three traits: their source is in the same region, they have a {@link SnapshotProfile} record, and they are not part of a copied image.
+  /**
+   * If the snapshot was created by the ECS action {@code CreateSnapshot}, returns its source. Such
+   * snapshots have three traits: their source is in the same region, they have a {@link
+   * SnapshotAttributes} record, and they are not part of a copied image.
    */
   public Optional<SnapshotId> takenOf(Snapshot snapshot) {
     Optional<SnapshotId> source = source(snapshot);
     if (source.isEmpty()
         || ofCopiedImages.contains(snapshot.snapshotId())
-        || state.find(SnapshotProfile.KIND + snapshot.snapshotId()).isEmpty()) {
+        || state.find(SnapshotAttributes.KIND + snapshot.snapshotId()).isEmpty()) {
       return Optional.empty();
     }
     return source;

@@ -17,7 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes each region's available snapshots by digest and by sketch sample, to find equal or similar disks. Results are capped, so search time does not grow with the number of snapshots.
+/**
+ * Indexes each region's available snapshots by digest and by sketch sample, to find equal or
+ * similar disks. Results are capped, so search time does not grow with the number of snapshots.
  */
 public final class SnapshotSimilarityIndex {
   /**

@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Counts jobs by state, and targets by region and state. Also counts holds, and finished images per encryption key.
+/**
+ * Counts jobs by state, and targets by region and state. Also counts holds, and finished images per
+ * encryption key.
  */
 public final class StateCounts {
 

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index: the bytes that each account stores in each region. The finished segments of
- * running jobs count, and lost snapshots do not. The totals do not depend on the order in which journal records are replayed.
+ * running jobs count, and lost snapshots do not. The totals do not depend on the order in which
+ * journal records are replayed.
  */
 public final class StorageUsageIndex {
 

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.TargetId;
@@ -15,10 +15,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes tasks by time, so that the engine visits only those that are due. Also tracks, for each target, the tasks that are blocked by an outage.
+/**
+ * Indexes tasks by time, so that the engine visits only those that are due. Also tracks, for each
+ * target, the tasks that are blocked by an outage.
  */
 public final class TaskIndex {
-  /** Tracks one target's tasks while they are blocked by an outage, such as a source region without agents. */
+  /**
+   * Tracks one target's tasks while they are blocked by an outage, such as a source region without
+   * agents.
+   */
   private static final class Outage {
     final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
     int published;
@@ -33,7 +38,9 @@ public final class TaskIndex {
   private final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
   private final Map<TargetId, Outage> outages = new HashMap<>();
 
-  /** The probe tasks, which are published to test whether an outage is over. There is one for each blocked target without a published task.
+  /**
+   * The probe tasks, which are published to test whether an outage is over. There is one for each
+   * blocked target without a published task.
    */
   private final NavigableSet<TimestampedId<TaskId>> tests = new TreeSet<>();
 
@@ -42,14 +49,14 @@ public final class TaskIndex {
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
-    if (before instanceof CopyTask task) {
+    if (before instanceof AgentTask task) {
       if (task.isBlocked()) {
         changeOutage(task, false);
       } else {
         queue(task).remove(timed(task));
       }
     }
-    if (after instanceof CopyTask task) {
+    if (after instanceof AgentTask task) {
       if (task.isBlocked()) {
         changeOutage(task, true);
       } else {
@@ -58,20 +65,20 @@ public final class TaskIndex {
     }
   }
 
-  private static TimestampedId<TaskId> timed(CopyTask task) {
+  private static TimestampedId<TaskId> timed(AgentTask task) {
     return new TimestampedId<>(task.phaseSince(), task.taskId());
   }
 
-  private NavigableSet<TimestampedId<TaskId>> queue(CopyTask task) {
-    return task.phase() == CopyTask.Phase.PARKED ? parked : published;
+  private NavigableSet<TimestampedId<TaskId>> queue(AgentTask task) {
+    return task.phase() == AgentTask.Phase.PARKED ? parked : published;
   }
 
-  private void changeOutage(CopyTask task, boolean isAdded) {
+  private void changeOutage(AgentTask task, boolean isAdded) {
     Outage outage = outages.computeIfAbsent(task.targetId(), id -> new Outage());
     if (outage.published == 0 && !outage.parked.isEmpty()) {
       tests.remove(outage.parked.first());
     }
-    if (task.phase() == CopyTask.Phase.PARKED) {
+    if (task.phase() == AgentTask.Phase.PARKED) {
       boolean unused = isAdded ? outage.parked.add(timed(task)) : outage.parked.remove(timed(task));
     } else {
       outage.published += isAdded ? 1 : -1;
@@ -88,7 +95,7 @@ public final class TaskIndex {
    * Returns the postponed tasks that are due to be published again. During an outage, only one task
    * per target is returned, as a probe of whether the outage is over.
    */
-  public List<CopyTask> due(Instant time) {
+  public List<AgentTask> due(Instant time) {
     return Stream.of(parked, tests)
         .flatMap(queue -> queue.stream().takeWhile(task -> !task.at().isAfter(time)))
         .flatMap(task -> state.task(task.id()).stream())
@@ -96,7 +103,7 @@ public final class TaskIndex {
   }
 
   /** Returns the outstanding tasks that were published at or after this time. */
-  public List<CopyTask> publishedSince(Instant time) {
+  public List<AgentTask> publishedSince(Instant time) {
     return published.descendingSet().stream()
         .takeWhile(task -> !task.at().isBefore(time))
         .flatMap(task -> state.task(task.id()).stream())
@@ -108,8 +115,8 @@ public final class TaskIndex {
     return outage == null ? 0 : outage.size();
   }
 
-  public List<CopyTask> parkedByOutage(TargetId id) {
-    List<CopyTask> tasks = new ArrayList<>();
+  public List<AgentTask> parkedByOutage(TargetId id) {
+    List<AgentTask> tasks = new ArrayList<>();
     @Nullable Outage outage = outages.get(id);
     if (outage != null) {
       outage.parked.forEach(task -> state.task(task.id()).ifPresent(tasks::add));

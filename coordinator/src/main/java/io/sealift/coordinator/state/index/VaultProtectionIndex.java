@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the images and snapshots that are not protected by Vault, meaning that the key ring alone can decrypt them. Only the ids of protected images are stored, so regions without Vault use no memory.
+/**
+ * Counts the images and snapshots that are not protected by Vault, meaning that the key ring alone
+ * can decrypt them. Only the ids of protected images are stored, so regions without Vault use no
+ * memory.
  */
 public final class VaultProtectionIndex {
   private final EntityLookup state;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Operation;
@@ -39,7 +39,7 @@ public final class VerificationQueue {
     for (@Nullable Entity entity : new @Nullable Entity[] {before, after}) {
       if (entity instanceof Operation operation && operation.readsImage()) {
         update(new TargetId(operation.operationId(), operation.region()));
-      } else if (entity instanceof CopyTask task && task.work() instanceof CopyTask.Operate) {
+      } else if (entity instanceof AgentTask task && task.work() instanceof AgentTask.Operate) {
         update(task.targetId());
       }
     }

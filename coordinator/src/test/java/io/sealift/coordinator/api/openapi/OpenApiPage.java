@@ -10,7 +10,7 @@ import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.TreeScanner;
-import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.message.StrictJson;
@@ -150,7 +150,7 @@ public final class OpenApiPage {
 
   /** No endpoint reads this parameter, because the request's handler does it for all. */
   private static void addAccount(ApiRoute<?, ?> route, ObjectNode operation) {
-    if (Permissions.allowsImpersonation(route.toString())
+    if (AccessKeyRestrictions.allowsImpersonation(route.toString())
         && !operation.path("parameters").findValuesAsText("name").contains("account")) {
       operation
           .withArray("/parameters")

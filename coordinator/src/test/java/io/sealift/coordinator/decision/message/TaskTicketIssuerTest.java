@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.DataKeyId;
 import io.sealift.model.RegionId;
@@ -29,16 +29,16 @@ class TaskTicketIssuerTest {
   private static final Optional<TransferTicket.PatchBase> OLDER =
       Optional.of(
           new TransferTicket.PatchBase(new SnapshotId("s-2"), Optional.of(new SnapshotId("s-3"))));
-  private static final CopyTask TASK =
-      new CopyTask(
+  private static final AgentTask TASK =
+      new AgentTask(
           new TaskId("t-1"),
           JOB,
           SOUTH,
-          new CopyTask.Prepare(),
+          new AgentTask.Prepare(),
           1,
           0,
           Optional.empty(),
-          CopyTask.Phase.DISPATCHED,
+          AgentTask.Phase.DISPATCHED,
           NOW,
           Optional.empty());
 

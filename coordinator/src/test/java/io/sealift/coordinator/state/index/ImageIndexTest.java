@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Status;
+import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Status;
-import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
@@ -66,8 +66,9 @@ class ImageIndexTest {
         VersionId.unnamed(account, new ImageId("m-%03d".formatted(number))));
   }
 
-  private static ImageProfile profile(int number, Status status) {
-    return new ImageProfile(new ImageId("m-%03d".formatted(number)), status, Traits.NONE);
+  private static ExtendedImageAttributes profile(int number, Status status) {
+    return new ExtendedImageAttributes(
+        new ImageId("m-%03d".formatted(number)), status, Traits.NONE);
   }
 
   private static Share shareOf(int number) {
@@ -101,7 +102,7 @@ class ImageIndexTest {
     assertThat(ids(ALICE, Relation.OWN, ImageStatus.DEPRECATED)).containsExactly("m-001");
     assertThat(ids(BOB, Relation.SHARED, ImageStatus.DEPRECATED)).containsExactly("m-001");
 
-    state.apply(ImageProfile.KIND + "m-001", null);
+    state.apply(ExtendedImageAttributes.KIND + "m-001", null);
     assertThat(ids(ALICE, Relation.OWN, ImageStatus.AVAILABLE)).containsExactly("m-001");
     state.apply(shareOf(1).key(), null);
     assertThat(ids(BOB, Relation.SHARED, ImageStatus.values())).isEmpty();
@@ -155,7 +156,7 @@ class ImageIndexTest {
     Share share = new Share("1", subjects.get(random.nextInt(subjects.size())), BOB, NOON);
     switch (random.nextInt(7)) {
       case 0 -> state.apply(image.key(), null);
-      case 1 -> state.apply(ImageProfile.KIND + image.imageId(), null);
+      case 1 -> state.apply(ExtendedImageAttributes.KIND + image.imageId(), null);
       case 2 -> put(profile(number, random.nextBoolean() ? Status.CURRENT : Status.DEPRECATED));
       case 3 -> put(share);
       case 4 -> state.apply(share.key(), null);

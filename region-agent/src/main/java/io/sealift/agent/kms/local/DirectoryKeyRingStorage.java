@@ -115,7 +115,8 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
   }
 
   /**
-   * Acquires the file lock, waiting while another process or another instance of this class holds it. Returns null on timeout.
+   * Acquires the file lock, waiting while another process or another instance of this class holds
+   * it. Returns null on timeout.
    */
   private static @Nullable FileLock lock(FileChannel channel) throws IOException {
     RetryLoop retries = new RetryLoop(Backoff.NEARBY, LOCK_WAIT);

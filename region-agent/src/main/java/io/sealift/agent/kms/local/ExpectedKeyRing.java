@@ -16,9 +16,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The state of the key ring according to the journal, with methods to compare and reconcile the actual ring.
+ * The state of the key ring according to the journal, with methods to compare and reconcile the
+ * actual ring.
  *
- * <p>Changes reach the ring before they reach the journal. So a freshly read ring that lacks keys or versions known to the journal must have been restored from a backup.
+ * <p>Changes reach the ring before they reach the journal. So a freshly read ring that lacks keys
+ * or versions known to the journal must have been restored from a backup.
  */
 record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   boolean accepts(KeyRing ring) {

@@ -51,7 +51,9 @@ public final class KeyDirectiveTracker {
   }
 
   /**
-   * Assumes that the key ring from before the agent's restart is still the accepted one, until a directive arrives. Meanwhile, data keys can be wrapped and unwrapped, but no key is rotated or destroyed.
+   * Assumes that the key ring from before the agent's restart is still the accepted one, until a
+   * directive arrives. Meanwhile, data keys can be wrapped and unwrapped, but no key is rotated or
+   * destroyed.
    */
   public synchronized void assume(Optional<KeyRingId> saved) {
     assumed = saved;

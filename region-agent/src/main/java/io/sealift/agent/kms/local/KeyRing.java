@@ -31,7 +31,9 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   static final int MAX_CHARACTERS = 2 << 20;
 
   /**
-   * The maximum number of keys in a ring, including destroyed keys, whose ids are kept. It keeps the file below the 128 MiB that agents read: at most 40 MB for destroyed keys, 60 MB for live keys, and 13 MB for descriptions.
+   * The maximum number of keys in a ring, including destroyed keys, whose ids are kept. It keeps
+   * the file below the 128 MiB that agents read: at most 40 MB for destroyed keys, 60 MB for live
+   * keys, and 13 MB for descriptions.
    */
   static final int MAX_KEYS_EVER = 1_000_000;
 
@@ -111,7 +113,10 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
     return find(keyId).orElseThrow(() -> notFound(keyId));
   }
 
-  /** Returns a copy of this ring with the entry added, replacing any existing entry for the same key. */
+  /**
+   * Returns a copy of this ring with the entry added, replacing any existing entry for the same
+   * key.
+   */
   KeyRing with(Entry changed) {
     KeyId keyId = changed.key().keyId();
     Stream<Entry> others = keys.stream().filter(entry -> !entry.key().keyId().equals(keyId));
@@ -128,7 +133,10 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
         Stream.concat(destroyed.stream(), Stream.of(keyId)).toList());
   }
 
-  /** Returns the version numbers of {@code wanted} that are missing from this ring. Empty if the key was destroyed. */
+  /**
+   * Returns the version numbers of {@code wanted} that are missing from this ring. Empty if the key
+   * was destroyed.
+   */
   List<Integer> lacking(KeyDescription wanted) {
     Optional<Entry> entry = find(wanted.keyId());
     if (entry.isEmpty() && destroyed.contains(wanted.keyId())) {
@@ -151,7 +159,8 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   }
 
   /**
-   * Throws if the changed ring would exceed the limit on the number of keys, or on the total length of their descriptions.
+   * Throws if the changed ring would exceed the limit on the number of keys, or on the total length
+   * of their descriptions.
    */
   void requireRoomFor(KeyRing changed) throws KmsException {
     if (changed.keys.size() > keys.size()

@@ -49,7 +49,7 @@ public final class KeyRingBackupCopy {
     this.ring = ring;
   }
 
-  private KeyRingBackupCopy(byte[] sealed, List<String> passwords, KeyRingLocation place)
+  private KeyRingBackupCopy(byte[] sealed, List<String> passwords, KeyRingLocator place)
       throws IOException {
     this.sealed = sealed;
     this.passwords = passwords;
@@ -61,11 +61,12 @@ public final class KeyRingBackupCopy {
   }
 
   /**
-   * Reads the key ring for a backup, without modifying it, so agents may keep running. Also finds a local ring that has not been migrated to the bucket yet.
+   * Reads the key ring for a backup, without modifying it, so agents may keep running. Also finds a
+   * local ring that has not been migrated to the bucket yet.
    *
    * @throws IOException if the ring does not open, or its location is unavailable
    */
-  public static Optional<KeyRingBackupCopy> find(KeyRingLocation place) throws IOException {
+  public static Optional<KeyRingBackupCopy> find(KeyRingLocator place) throws IOException {
     try {
       Optional<Content> file = place.files().read(RING);
       if (file.isEmpty()) {
@@ -88,7 +89,7 @@ public final class KeyRingBackupCopy {
    *
    * @throws IOException if there is no ring, or it does not open
    */
-  public static KeyRingBackupCopy read(KeyRingLocation place) throws IOException {
+  public static KeyRingBackupCopy read(KeyRingLocator place) throws IOException {
     return find(place).orElseThrow(() -> new IOException("there is no key ring in " + place));
   }
 
@@ -98,7 +99,7 @@ public final class KeyRingBackupCopy {
    *
    * @throws IOException if the files are damaged, or the password or key does not open them
    */
-  public static KeyRingBackupCopy of(Map<String, byte[]> files, KeyRingLocation place)
+  public static KeyRingBackupCopy of(Map<String, byte[]> files, KeyRingLocator place)
       throws IOException {
     return new KeyRingBackupCopy(
         files.getOrDefault(RING, new byte[0]).clone(),
@@ -131,8 +132,11 @@ public final class KeyRingBackupCopy {
         label, key, ring.backupSigner(), StrictJson.bytes(new BackupContents(files())));
   }
 
-  /** Marks this backup's key versions as restored, so that agents rotate those keys and encrypt new data with fresh versions. */
-  public void retireVersions(KeyRingLocation place) throws IOException {
+  /**
+   * Marks this backup's key versions as restored, so that agents rotate those keys and encrypt new
+   * data with fresh versions.
+   */
+  public void retireVersions(KeyRingLocator place) throws IOException {
     try {
       RestoredKeyVersions.note(place.files(), ring);
     } catch (KmsException e) {
@@ -163,7 +167,7 @@ public final class KeyRingBackupCopy {
    * @throws IOException if the location is unavailable, or Vault does not open the ring there and
    *     the backup was made without Vault
    */
-  public RestoreResult restoreTo(KeyRingLocation place, Instant now) throws IOException {
+  public RestoreResult restoreTo(KeyRingLocator place, Instant now) throws IOException {
     try {
       return restore(place, now);
     } catch (KmsException e) {
@@ -171,7 +175,7 @@ public final class KeyRingBackupCopy {
     }
   }
 
-  private RestoreResult restore(KeyRingLocation place, Instant now)
+  private RestoreResult restore(KeyRingLocator place, Instant now)
       throws IOException, KmsException {
     KeyRingStorage files = place.files();
     Optional<Content> file = files.read(RING);
@@ -225,17 +229,16 @@ public final class KeyRingBackupCopy {
     return new RestoreResult(changes, merge.problems());
   }
 
-  private static List<String> passwordsFor(byte[] sealed, KeyRingLocation place)
+  private static List<String> passwordsFor(byte[] sealed, KeyRingLocator place)
       throws IOException, KmsException {
     return place.takesPassword(sealed) ? place.passwords().found() : List.of();
   }
 
-  private static KeyRingFileCodec format(KeyRingLocation place) {
+  private static KeyRingFileCodec format(KeyRingLocator place) {
     return new KeyRingFileCodec(place.outer(), new SecureRandom());
   }
 
-  private static Optional<KeyRing> open(
-      byte[] sealed, List<String> passwords, KeyRingLocation place)
+  private static Optional<KeyRing> open(byte[] sealed, List<String> passwords, KeyRingLocator place)
       throws IOException, KmsException {
     try {
       return Optional.of(format(place).open(sealed, passwords));

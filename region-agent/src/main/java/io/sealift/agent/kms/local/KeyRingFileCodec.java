@@ -20,7 +20,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of a key ring: JSON, encrypted by a {@link PasswordCipher}. With an {@link ExternalMasterKey}, the password is random, and the file's first line stores that password encrypted under the master key.
+ * The format of a key ring: JSON, encrypted by a {@link PasswordCipher}. With an {@link
+ * ExternalMasterKey}, the password is random, and the file's first line stores that password
+ * encrypted under the master key.
  *
  * <p>Caches the last cipher, because key derivation is slow, and so that a ring keeps its iteration
  * count until its password changes. For one thread at a time, except {@link #outerProblem}.
@@ -58,7 +60,8 @@ final class KeyRingFileCodec {
   }
 
   /**
-   * Returns the problem, if any, that would keep the {@link ExternalMasterKey} from decrypting the key ring at the agent's next start.
+   * Returns the problem, if any, that would keep the {@link ExternalMasterKey} from decrypting the
+   * key ring at the agent's next start.
    */
   Optional<String> outerProblem() {
     OuterPassword known = outerPassword;

@@ -37,7 +37,9 @@ final class KeyRingMerge {
     return result;
   }
 
-  /** Returns human-readable descriptions of the keys and versions that were added from the backup. */
+  /**
+   * Returns human-readable descriptions of the keys and versions that were added from the backup.
+   */
   List<String> added() {
     return List.copyOf(added);
   }

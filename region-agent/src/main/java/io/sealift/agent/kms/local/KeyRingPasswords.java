@@ -20,7 +20,9 @@ import java.util.stream.Stream;
  * The passwords of a key ring that Vault does not protect, one per line. Each of them can open the
  * ring, and the first one seals it.
  *
- * <p>The password file is reloaded when it changes. Passwords from a systemd credential or a command are read only once; they take precedence, and make the file optional. Safe for use by many threads.
+ * <p>The password file is reloaded when it changes. Passwords from a systemd credential or a
+ * command are read only once; they take precedence, and make the file optional. Safe for use by
+ * many threads.
  */
 final class KeyRingPasswords {
   private static final int MAX_BYTES = 1024;
@@ -164,7 +166,8 @@ final class KeyRingPasswords {
   }
 
   /**
-   * Deletes the password file once Vault protects the key ring. A password file outside the ring's directory is kept, because another ring may use it.
+   * Deletes the password file once Vault protects the key ring. A password file outside the ring's
+   * directory is kept, because another ring may use it.
    */
   void retire() throws IOException {
     if (settings.vault().isPresent() && isBesideRing()) {

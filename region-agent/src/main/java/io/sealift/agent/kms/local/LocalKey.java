@@ -23,7 +23,8 @@ import java.util.Optional;
  * @param version the newest key version, starting at 1. Older versions are used only for unwrapping
  * @param deletionAt present only in the state {@code PENDING_DELETION}
  * @param rotation absent for keys with one version and no rotation interval
- * @param changes the ids of the latest tasks that changed the key, newest last. They detect a stalled agent that repeats an old task
+ * @param changes the ids of the latest tasks that changed the key, newest last. They detect a
+ *     stalled agent that repeats an old task
  * @param revision see {@link KeyDescription#revision}
  */
 record LocalKey(
@@ -131,7 +132,10 @@ record LocalKey(
     }
   }
 
-  /** Throws unless the caller owns this key. Always throws for the region's built-in keys, which have no owner. */
+  /**
+   * Throws unless the caller owns this key. Always throws for the region's built-in keys, which
+   * have no owner.
+   */
   void requireOwnedBy(AccountId caller) throws KmsException {
     if (!owner.equals(Optional.of(caller))) {
       throw foreign();
@@ -196,7 +200,8 @@ record LocalKey(
   }
 
   /**
-   * Returns a copy of this key with the state, rotation interval and revision of {@code newer}. The key versions are unchanged.
+   * Returns a copy of this key with the state, rotation interval and revision of {@code newer}. The
+   * key versions are unchanged.
    */
   LocalKey following(KeyDescription newer) {
     KeyRotation theirs = newer.rotation().orElse(KeyRotation.NONE);

@@ -188,7 +188,9 @@ public final class LocalKms implements Kms {
   }
 
   /**
-   * Throws if the key is disabled or scheduled for deletion, even if that state is not saved in the key ring yet. A restart does not lose an unsaved change, because its task is retried until it is saved.
+   * Throws if the key is disabled or scheduled for deletion, even if that state is not saved in the
+   * key ring yet. A restart does not lose an unsaved change, because its task is retried until it
+   * is saved.
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();

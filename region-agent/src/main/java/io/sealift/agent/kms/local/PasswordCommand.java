@@ -1,6 +1,6 @@
 package io.sealift.agent.kms.local;
 
-import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.Subprocesses;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ final class PasswordCommand {
     if (name.contains("/")) {
       throw new IOException("keys.password.credential must be a name, and not a path");
     }
-    return ActingUser.asRoot(() -> readCredential(name, directory));
+    return EffectiveUser.asRoot(() -> readCredential(name, directory));
   }
 
   private static byte[] readCredential(String name, Optional<String> directory) throws IOException {
@@ -48,13 +48,13 @@ final class PasswordCommand {
    */
   static byte[] output(String name, String... command) throws IOException {
     // Pass on secret environment variables, except Sealift's own, for the password manager. After
-// dropping root privileges, pass on no secrets: the services could read them in /proc.
+    // dropping root privileges, pass on no secrets: the services could read them in /proc.
     Process process =
         Subprocesses.builder(
                 List.of(command),
                 System.getenv(),
                 variable ->
-                    !((ActingUser.isSwitched() || variable.startsWith("SEALIFT_"))
+                    !((EffectiveUser.isSwitched() || variable.startsWith("SEALIFT_"))
                         && Subprocesses.isSecret(variable)))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();

@@ -43,7 +43,7 @@ final class PersistentKeyRing {
   private record DecryptedKeyRing(
       Content file, List<String> passwords, KeyRing ring, boolean hasOldSeal) {}
 
-  private final KeyRingLocation place;
+  private final KeyRingLocator place;
   private final KeyRingFileCodec format;
   private final SecureRandom random;
 
@@ -51,7 +51,7 @@ final class PersistentKeyRing {
   private @Nullable DecryptedKeyRing last;
 
   /** Creates the object without reading or creating the ring's file. */
-  PersistentKeyRing(KeyRingLocation place, SecureRandom random) {
+  PersistentKeyRing(KeyRingLocator place, SecureRandom random) {
     this.place = place;
     this.format = new KeyRingFileCodec(place.outer(), random);
     this.random = random;
@@ -66,7 +66,10 @@ final class PersistentKeyRing {
     }
   }
 
-  /** Creates the key ring with {@code first} as its content, and the ring's password, unless they already exist. */
+  /**
+   * Creates the key ring with {@code first} as its content, and the ring's password, unless they
+   * already exist.
+   */
   synchronized void create(KeyRing first) throws KmsException {
     try {
       if (!isThere()) {
@@ -190,7 +193,8 @@ final class PersistentKeyRing {
    * Migrates the key ring from the local directory to the S3 bucket, if the region shares its ring
    * through the bucket. A ring that is already there only gains the keys that it lacks.
    *
-   * @param accepted the id of the region's accepted ring, if any. A local ring with a different id is not migrated
+   * @param accepted the id of the region's accepted ring, if any. A local ring with a different id
+   *     is not migrated
    */
   synchronized void moveIn(RegionId region, Optional<KeyRingId> accepted) throws KmsException {
     PersistentKeyRing local = new PersistentKeyRing(place.local(), random);

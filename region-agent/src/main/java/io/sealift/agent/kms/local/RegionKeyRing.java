@@ -21,12 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A region's key ring, kept in sync with the journal. This class rejects a ring with the wrong id, reapplies changes that a restored ring has missed, and rotates and destroys keys. It adds no keys or key versions to an outdated ring.
+ * A region's key ring, kept in sync with the journal. This class rejects a ring with the wrong id,
+ * reapplies changes that a restored ring has missed, and rotates and destroys keys. It adds no keys
+ * or key versions to an outdated ring.
  *
  * <p>Safe for use by many threads and processes.
  */
 public final class RegionKeyRing {
-  private final KeyRingLocation place;
+  private final KeyRingLocator place;
   private final PersistentKeyRing stored;
   private final KeyDirectiveTracker known;
   private final InstantSource clock;
@@ -39,10 +41,11 @@ public final class RegionKeyRing {
   /**
    * Creates the object without reading or creating the ring's file.
    *
-   * @param certain a clock that never runs ahead, used to decide when a key is due for destruction. Destroying a key makes its data permanently unreadable
+   * @param certain a clock that never runs ahead, used to decide when a key is due for destruction.
+   *     Destroying a key makes its data permanently unreadable
    */
   public RegionKeyRing(
-      KeyRingLocation place,
+      KeyRingLocator place,
       KeyDirectiveTracker known,
       InstantSource clock,
       InstantSource certain,
@@ -55,7 +58,7 @@ public final class RegionKeyRing {
     this.random = random;
   }
 
-  public KeyRingLocation location() {
+  public KeyRingLocator location() {
     return place;
   }
 
@@ -96,7 +99,8 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Creates the key ring if it does not exist, with a new id and the region's default key and service key.
+   * Creates the key ring if it does not exist, with a new id and the region's default key and
+   * service key.
    *
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be written
    */
@@ -181,7 +185,8 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Returns the key ring, reloading it if the journal's key directives have changed. A ring cached before that change would wrongly appear outdated.
+   * Returns the key ring, reloading it if the journal's key directives have changed. A ring cached
+   * before that change would wrongly appear outdated.
    */
   private KeyRing readAfter(ExpectedKeyRing expected) throws KmsException {
     KeyRing ring = Objects.equals(expected, readAfter) ? stored.recent() : stored.read();
@@ -190,7 +195,9 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Returns the key ring with all due changes applied. If the ring cannot be written, only the journal's key states are applied, in memory. Rotating and destroying keys is postponed to the next {@link #check}.
+   * Returns the key ring with all due changes applied. If the ring cannot be written, only the
+   * journal's key states are applied, in memory. Rotating and destroying keys is postponed to the
+   * next {@link #check}.
    */
   private KeyRing readable(ExpectedKeyRing expected, KeyRing ring) throws KmsException {
     if (!isUnwritable || !expected.accepts(ofRegion(ring))) {
@@ -240,7 +247,8 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Throws if the ring lacks any version of this key. Such a key must not encrypt new data, because the missing version may be the newest.
+   * Throws if the ring lacks any version of this key. Such a key must not encrypt new data, because
+   * the missing version may be the newest.
    */
   void requireWhole(KeyId keyId) throws KmsException {
     ExpectedKeyRing expected = known.expected();

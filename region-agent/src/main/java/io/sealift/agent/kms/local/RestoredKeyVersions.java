@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The content of {@code restored.json}, which lists the key versions that were restored from a backup. They may have been exposed, so agents rotate these keys. The restore command cannot do so, because only a running agent knows which version numbers are unused.
+ * The content of {@code restored.json}, which lists the key versions that were restored from a
+ * backup. They may have been exposed, so agents rotate these keys. The restore command cannot do
+ * so, because only a running agent knows which version numbers are unused.
  *
  * @param versions the newest restored version of each key, by the key's id
  */

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
-import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
@@ -14,8 +14,8 @@ import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.security.tls.CertificateProblem;
 import io.sealift.security.tls.ReloadingTrustStore;
+import io.sealift.security.tls.TlsErrorClassifier;
 import io.sealift.security.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +55,10 @@ final class VaultClient {
   private static final Pattern SERVER =
       Pattern.compile("(https?)://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(?=/)");
 
-  /** The result of a call to Vault's transit engine: the returned value, or Vault's reason for rejecting the input. */
+  /**
+   * The result of a call to Vault's transit engine: the returned value, or Vault's reason for
+   * rejecting the input.
+   */
   record TransitResult(String value, Optional<String> refusal) {}
 
   private record Outage(String reason, String token, Instant until) {}
@@ -167,7 +170,7 @@ final class VaultClient {
                 "POST",
                 address,
                 headers,
-                HttpTarget.of(address, trust(), Proxies.NONE),
+                HttpTarget.of(address, trust(), ProxySettings.NONE),
                 TIMEOUT.multipliedBy(2))
             .fetch(body.toString().getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
     try {
@@ -240,7 +243,7 @@ final class VaultClient {
   }
 
   private static String untrusted(Throwable error) {
-    return CertificateProblem.of(error)
+    return TlsErrorClassifier.of(error)
         .map(problem -> "shows a certificate that " + problem)
         .orElse(
             "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca");

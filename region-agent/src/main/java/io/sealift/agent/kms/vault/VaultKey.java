@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A master key in Vault's transit engine. The Vault token needs only the encrypt and decrypt permissions. */
+/**
+ * A master key in Vault's transit engine. The Vault token needs only the encrypt and decrypt
+ * permissions.
+ */
 public final class VaultKey implements ExternalMasterKey {
   private static final Pattern FORM = Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
   private static final Duration QUIET_CHECKS = Duration.ofMinutes(1);
@@ -159,7 +162,8 @@ public final class VaultKey implements ExternalMasterKey {
   }
 
   /**
-   * Whether the text is a ciphertext in canonical form. Vault also decrypts non-canonical encodings, which would let a modified ciphertext go undetected.
+   * Whether the text is a ciphertext in canonical form. Vault also decrypts non-canonical
+   * encodings, which would let a modified ciphertext go undetected.
    */
   private static boolean isCiphertext(String text) {
     Matcher form = FORM.matcher(text);

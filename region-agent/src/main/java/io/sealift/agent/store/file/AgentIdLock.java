@@ -59,13 +59,18 @@ public final class AgentIdLock implements AutoCloseable {
     }
   }
 
-  /** Returns the directory in which an agent saves its site's view. Only the holder of the agent's lock may use the directory. */
+  /**
+   * Returns the directory in which an agent saves its site's view. Only the holder of the agent's
+   * lock may use the directory.
+   */
   public static Path stateDirectory(Path root, AgentId agentId) {
     return root.resolve("agents").resolve(agentId + ".view");
   }
 
   /**
-   * Returns a machine id, derived from the kernel's boot id and the lock file's inode, or a random id if the file cannot be examined. A cloned machine gets a different id. Holding the lock proves that any earlier agent with the same machine id has exited.
+   * Returns a machine id, derived from the kernel's boot id and the lock file's inode, or a random
+   * id if the file cannot be examined. A cloned machine gets a different id. Holding the lock
+   * proves that any earlier agent with the same machine id has exited.
    */
   public static String machine(Path root, AgentId agentId) {
     try {
@@ -111,7 +116,8 @@ public final class AgentIdLock implements AutoCloseable {
   }
 
   /**
-   * Upgrades a shared lock to an exclusive one, if the disk has become writable. Returns false if another agent with the same id has taken the lock, in which case this agent must stop.
+   * Upgrades a shared lock to an exclusive one, if the disk has become writable. Returns false if
+   * another agent with the same id has taken the lock, in which case this agent must stop.
    */
   public synchronized boolean upgradeToExclusive() {
     try {

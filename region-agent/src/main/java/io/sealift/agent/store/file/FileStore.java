@@ -1,6 +1,5 @@
 package io.sealift.agent.store.file;
 
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
@@ -8,6 +7,7 @@ import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
@@ -70,7 +70,7 @@ public final class FileStore implements SegmentStore {
   }
 
   private static Optional<StoreId> storeId(Path root) throws StoreException {
-    return new DirectoryLocation(root).identity().map(StoreIdentity::storeId);
+    return new DirectoryStoreLocation(root).identity().map(StoreIdentity::storeId);
   }
 
   @Override
@@ -105,7 +105,7 @@ public final class FileStore implements SegmentStore {
   }
 
   @Override
-  public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
+  public WritableSegmentFile create(SnapshotId snapshot, int segment, AttemptId attempt)
       throws StoreException {
     try {
       SegmentFileName name = new SegmentFileName(segment, attempt);

@@ -13,7 +13,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Checks in advance that a file system supports all operations that a store needs. Without this check, a copy would fail only at its very end.
+ * Checks in advance that a file system supports all operations that a store needs. Without this
+ * check, a copy would fail only at its very end.
  */
 public final class FileSystemCapabilityCheck {
   private final Path root;
@@ -28,7 +29,9 @@ public final class FileSystemCapabilityCheck {
   }
 
   /**
-   * Checks that the directory's file system supports the operations that a store needs. Creates the directory if necessary. A full disk is tolerated, because the agent must be able to start and delete images.
+   * Checks that the directory's file system supports the operations that a store needs. Creates the
+   * directory if necessary. A full disk is tolerated, because the agent must be able to start and
+   * delete images.
    *
    * @throws StoreException with the name of the first operation that fails
    */

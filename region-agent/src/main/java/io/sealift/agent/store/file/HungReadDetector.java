@@ -22,14 +22,15 @@ import org.slf4j.LoggerFactory;
  * for a disk, so further reads of the same part of a snapshot are refused. A snapshot has two
  * parts: its manifest, and all its segments.
  *
- * <p>If a read hangs while health probes of the store succeed, its file counts as damaged. Safe for use by many
- * threads.
+ * <p>If a read hangs while health probes of the store succeed, its file counts as damaged. Safe for
+ * use by many threads.
  */
 final class HungReadDetector {
   private static final Logger LOGGER = LoggerFactory.getLogger(HungReadDetector.class);
 
   /**
-   * The maximum number of concurrent slow reads per snapshot, counted separately for its manifest and its segments. Further reads are refused.
+   * The maximum number of concurrent slow reads per snapshot, counted separately for its manifest
+   * and its segments. Further reads are refused.
    */
   private static final int MOST_SLOW = 4;
 
@@ -66,7 +67,8 @@ final class HungReadDetector {
     /**
      * Runs an open or a read of the file.
      *
-     * @throws StoreException with {@code SOURCE_CORRUPT} if an earlier read still hangs although the store is healthy, or {@code STALLED} if several reads hang for an unknown reason
+     * @throws StoreException with {@code SOURCE_CORRUPT} if an earlier read still hangs although
+     *     the store is healthy, or {@code STALLED} if several reads hang for an unknown reason
      */
     <T> T read(Read<T> read) throws IOException, StoreException {
       @Nullable Refusal refusal = refusals.get(part);

@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 final class OrphanFileSweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(OrphanFileSweeper.class);
 
-  /** The timestamp granularity to allow for: two changes within this interval may have the same modification time. */
+  /**
+   * The timestamp granularity to allow for: two changes within this interval may have the same
+   * modification time.
+   */
   private static final Duration FILE_TIME_PRECISION = Duration.ofSeconds(10);
 
   /**

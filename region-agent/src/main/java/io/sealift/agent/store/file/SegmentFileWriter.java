@@ -1,9 +1,9 @@
 package io.sealift.agent.store.file;
 
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.runtime.file.Directories;
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes a segment file under a temporary name, and renames it after the sync. */
-final class SegmentFileWriter implements AttemptFile {
+final class SegmentFileWriter implements WritableSegmentFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentFileWriter.class);
 
   /**
@@ -112,7 +112,7 @@ final class SegmentFileWriter implements AttemptFile {
   @Override
   public void read(ByteBuffer into, long position) throws StoreException {
     try {
-      AttemptFile.readFully(channel, into, position);
+      WritableSegmentFile.readFully(channel, into, position);
     } catch (IOException e) {
       throw StoreException.of("read segment file " + path.getFileName(), e);
     }

@@ -33,7 +33,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Sends a store's requests to its S3 server. Object names are relative to the store's prefix. Each object is written by one request, so no upload can stay unfinished. Thread-safe.
+ * Sends a store's requests to its S3 server. Object names are relative to the store's prefix. Each
+ * object is written by one request, so no upload can stay unfinished. Thread-safe.
  */
 final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   /** The maximum size of a file that is read whole. The largest such file is the key ring. */
@@ -154,7 +155,8 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   /**
    * Writes a new object. Returns false if it exists.
    *
-   * @param isConditional false if the server lacks conditional writes; an existing object is then overwritten
+   * @param isConditional false if the server lacks conditional writes; an existing object is then
+   *     overwritten
    */
   boolean create(String name, RequestBody body, boolean isConditional) throws StoreException {
     return send(
@@ -172,7 +174,8 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /**
-   * Sends a PUT, and returns false if the response status is in {@code refusals}. After a conflict, the object's state is unknown, so the caller must read it again.
+   * Sends a PUT, and returns false if the response status is in {@code refusals}. After a conflict,
+   * the object's state is unknown, so the caller must read it again.
    */
   private boolean send(PutObjectRequest.Builder request, RequestBody body, Set<Integer> refusals)
       throws StoreException {
@@ -222,7 +225,8 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /**
-   * Visits the objects whose names start with the prefix, folder by folder. Costs one request per 1,000 objects.
+   * Visits the objects whose names start with the prefix, folder by folder. Costs one request per
+   * 1,000 objects.
    */
   void list(String prefix, Visitor visitor) throws StoreException {
     try {
@@ -260,7 +264,8 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /**
-   * Returns the id of a lifecycle rule that would delete the store's objects. Empty if there is none, or if the rules cannot be read: that S3 permission is optional.
+   * Returns the id of a lifecycle rule that would delete the store's objects. Empty if there is
+   * none, or if the rules cannot be read: that S3 permission is optional.
    */
   Optional<String> expiringRule() throws StoreException {
     try {

@@ -12,7 +12,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
- * Provides the credentials for each S3 request. Error messages are one line long, and never include a file's content. Thread-safe.
+ * Provides the credentials for each S3 request. Error messages are one line long, and never include
+ * a file's content. Thread-safe.
  */
 final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
   private final Optional<Path> file;

@@ -4,7 +4,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.message.TextSanitizer;
-import io.sealift.security.tls.CertificateProblem;
+import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Converts AWS SDK errors into exceptions with one-line messages. Server and network errors are never reported as damaged data.
+ * Converts AWS SDK errors into exceptions with one-line messages. Server and network errors are
+ * never reported as damaged data.
  */
 final class BucketErrors {
   private static final Set<String> FULL = Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
@@ -40,7 +41,10 @@ final class BucketErrors {
         cause);
   }
 
-  /** Returns why a readable bucket has rejected a write, or empty if the failure is a general outage. */
+  /**
+   * Returns why a readable bucket has rejected a write, or empty if the failure is a general
+   * outage.
+   */
   static Optional<WriteFailureCause> refusal(StoreException failure) {
     if (failure.code() == FailureCode.NO_SPACE) {
       return Optional.of(WriteFailureCause.FULL);
@@ -63,12 +67,12 @@ final class BucketErrors {
             : Optional.of(refused(refusal));
       } else if (cause instanceof BucketCredentials.MissingCredentialsException) {
         return Optional.ofNullable(cause.getMessage());
-      } else if (CertificateProblem.isPlaintextPort(cause)) {
+      } else if (TlsErrorClassifier.isPlaintextPort(cause)) {
         return Optional.of("the server does not use TLS at this port; check s3.endpoint");
       } else if (cause instanceof CertificateException) {
         return Optional.of(
             "the server's certificate "
-                + CertificateProblem.of(cause)
+                + TlsErrorClassifier.of(cause)
                     .orElse("is not trusted for this address; check s3.endpoint and s3.ca"));
       }
     }

@@ -44,7 +44,10 @@ final class BucketHealth {
     this.bucket = bucket;
   }
 
-  /** Probes the bucket with a read, and also with a write if an earlier write has failed. Called by one thread only. */
+  /**
+   * Probes the bucket with a read, and also with a write if an earlier write has failed. Called by
+   * one thread only.
+   */
   void check(Requests read) {
     Optional<String> before = outage();
     boolean isWriteSuspect = bucket.failedWrites() > explainedWrites || writeProblem.isPresent();
@@ -98,14 +101,16 @@ final class BucketHealth {
   }
 
   /**
-   * Returns the bucket's problem, for display in the status. Upload failures are shown but do not block work, because only a further upload can show that the bucket has recovered.
+   * Returns the bucket's problem, for display in the status. Upload failures are shown but do not
+   * block work, because only a further upload can show that the bucket has recovered.
    */
   Optional<String> problem() {
     return refusal().isPresent() ? Optional.empty() : outage().or(uploads::problem);
   }
 
   /**
-   * Returns why the bucket rejects writes, if it does. This does not count as a {@link #problem}, because images can still be read.
+   * Returns why the bucket rejects writes, if it does. This does not count as a {@link #problem},
+   * because images can still be read.
    */
   Optional<WriteFailureCause> refusal() {
     return readProblem.isEmpty() ? writeProblem.flatMap(BucketErrors::refusal) : Optional.empty();

@@ -2,7 +2,6 @@ package io.sealift.agent.store.s3;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.ConditionalFileStorage;
 import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.SegmentStore;
@@ -12,6 +11,7 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
@@ -32,7 +32,9 @@ import software.amazon.awssdk.core.sync.RequestBody;
 /**
  * A store in a bucket, with the layout of {@link StoreLayout}.
  *
- * <p>S3 cannot refuse a write to a deleted snapshot. So a deletion first removes the marker object {@code prepared}. After each write, the writer checks the marker, and undoes the write if the marker is gone.
+ * <p>S3 cannot refuse a write to a deleted snapshot. So a deletion first removes the marker object
+ * {@code prepared}. After each write, the writer checks the marker, and undoes the write if the
+ * marker is gone.
  */
 final class BucketStore implements SegmentStore {
   /** A range that is long enough for the head of a usual segment. */
@@ -47,9 +49,12 @@ final class BucketStore implements SegmentStore {
   private final Optional<StoreId> storeId;
   private final BucketHealth health;
   private final LostObjectDetector unreadable;
-  private final BufferedObjectCache buffered;
+  private final DiskBufferedObjectCache buffered;
 
-  /** The snapshots known to be prepared but not committed. Caching this saves S3 requests before each segment is written. */
+  /**
+   * The snapshots known to be prepared but not committed. Caching this saves S3 requests before
+   * each segment is written.
+   */
   private final Cache<SnapshotId, Boolean> open =
       Caffeine.newBuilder()
           .maximumSize(MAX_OPEN)
@@ -66,7 +71,7 @@ final class BucketStore implements SegmentStore {
     this.isConditional = isConditional;
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
-    this.buffered = new BufferedObjectCache(scratch, new MonotonicClock());
+    this.buffered = new DiskBufferedObjectCache(scratch, new MonotonicClock());
     this.unreadable = new LostObjectDetector(health::tryAll, new MonotonicClock());
   }
 
@@ -150,7 +155,7 @@ final class BucketStore implements SegmentStore {
   }
 
   @Override
-  public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
+  public WritableSegmentFile create(SnapshotId snapshot, int segment, AttemptId attempt)
       throws StoreException {
     // Fail early, or the segment would cross a slow link, and then fail to be stored.
     health.requireWritable();
@@ -255,7 +260,9 @@ final class BucketStore implements SegmentStore {
   }
 
   /**
-   * Commits the snapshot. The method is synchronized so that the first manifest wins even if the bucket lacks conditional writes. A local lock suffices, because a region with such a bucket has only one agent.
+   * Commits the snapshot. The method is synchronized so that the first manifest wins even if the
+   * bucket lacks conditional writes. A local lock suffices, because a region with such a bucket has
+   * only one agent.
    */
   @Override
   public synchronized byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {

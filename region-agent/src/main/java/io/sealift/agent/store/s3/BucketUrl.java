@@ -15,7 +15,10 @@ public record BucketUrl(String bucket, String prefix) {
   private static final Pattern FORM =
       Pattern.compile(SCHEME + "([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])((?:/\\w[\\w.-]*)*)/?");
 
-  /** Parses a bucket URL. An invalid URL causes an {@link IllegalArgumentException}, with a message that omits the URL. */
+  /**
+   * Parses a bucket URL. An invalid URL causes an {@link IllegalArgumentException}, with a message
+   * that omits the URL.
+   */
   public static BucketUrl parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (text.length() > MAX_LENGTH || !parts.matches()) {

@@ -9,11 +9,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * Distinguishes a lost or archived object from a server outage: reads of a lost object keep failing while other requests succeed. Thread-safe.
+ * Distinguishes a lost or archived object from a server outage: reads of a lost object keep failing
+ * while other requests succeed. Thread-safe.
  */
 final class LostObjectDetector {
   /**
-   * How long reads of an object must keep failing before it counts as lost. Shorter failures may be due to a restarting S3 node.
+   * How long reads of an object must keep failing before it counts as lost. Shorter failures may be
+   * due to a restarting S3 node.
    */
   static final Duration TIMEOUT = Duration.ofMinutes(15);
 

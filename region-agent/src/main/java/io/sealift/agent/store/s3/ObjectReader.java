@@ -14,7 +14,8 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Reads a segment file from a bucket with range requests. A random read requests only the bytes that it needs, while sequential reads request growing ranges. Holds no buffer. Thread-safe.
+ * Reads a segment file from a bucket with range requests. A random read requests only the bytes
+ * that it needs, while sequential reads request growing ranges. Holds no buffer. Thread-safe.
  */
 final class ObjectReader implements StoredFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(ObjectReader.class);
@@ -25,7 +26,10 @@ final class ObjectReader implements StoredFile {
    */
   private static final int GROWTH = 16;
 
-  /** The maximum number of unread bytes that are drained from a response to keep its connection reusable. */
+  /**
+   * The maximum number of unread bytes that are drained from a response to keep its connection
+   * reusable.
+   */
   private static final int DRAIN_BYTES = 64 << 10;
 
   /** Requests a range of the object. Fails if the object is missing. */
@@ -82,7 +86,7 @@ final class ObjectReader implements StoredFile {
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
     // Track failures under the read's end offset. A failure under the start offset would be
-// cleared each time the object is successfully reopened there.
+    // cleared each time the object is successfully reopened there.
     unreadable.read(name, position + target.remaining(), () -> fill(target, position));
   }
 

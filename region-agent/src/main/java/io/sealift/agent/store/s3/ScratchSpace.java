@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Local disk space for temporary segment files, which await upload to the bucket or cache an object that is being read. Thread-safe.
+ * Local disk space for temporary segment files, which await upload to the bucket or cache an object
+ * that is being read. Thread-safe.
  */
 final class ScratchSpace {
   private static final Logger LOGGER = LoggerFactory.getLogger(ScratchSpace.class);
@@ -34,7 +35,10 @@ final class ScratchSpace {
   /** The most files that buffer objects for reading. Each keeps a connection to the S3 server. */
   private static final int MAX_SPARE_FILES = 64;
 
-  /** How long an attempt waits for scratch space before it fails. The failure shows users why their copy is delayed. */
+  /**
+   * How long an attempt waits for scratch space before it fails. The failure shows users why their
+   * copy is delayed.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Path directory;
@@ -46,7 +50,9 @@ final class ScratchSpace {
 
   /** The upload that owns a scratch file. Its methods may be called from any thread. */
   interface FileOwner {
-    /** Whether the file's upload is stuck. Java cannot interrupt a write to an unresponsive server. */
+    /**
+     * Whether the file's upload is stuck. Java cannot interrupt a write to an unresponsive server.
+     */
     boolean hangs();
 
     /** Closes the file, and releases the scratch space reserved for it. */

@@ -1,7 +1,7 @@
 package io.sealift.agent.store.s3;
 
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.Backoff;
@@ -16,8 +16,11 @@ import java.util.OptionalLong;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
-/** Buffers a segment in a scratch file, and then uploads it to the bucket. It cannot be streamed, because the file's header is written last. */
-final class SegmentUpload implements AttemptFile, ScratchSpace.FileOwner {
+/**
+ * Buffers a segment in a scratch file, and then uploads it to the bucket. It cannot be streamed,
+ * because the file's header is written last.
+ */
+final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner {
 
   private static final int BUFFER_BYTES = 128 << 10;
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
@@ -72,7 +75,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.FileOwner {
   @Override
   public void read(ByteBuffer into, long position) throws StoreException {
     try {
-      AttemptFile.readFully(file, into, position);
+      WritableSegmentFile.readFully(file, into, position);
     } catch (IOException e) {
       throw ScratchSpace.failed(e);
     }

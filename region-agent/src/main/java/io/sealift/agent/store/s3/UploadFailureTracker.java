@@ -8,13 +8,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects an S3 server or proxy that fails only for large uploads. The health check would miss this, because its test object is small. Thread-safe.
+ * Detects an S3 server or proxy that fails only for large uploads. The health check would miss
+ * this, because its test object is small. Thread-safe.
  */
 final class UploadFailureTracker {
   private static final Logger LOGGER = LoggerFactory.getLogger(UploadFailureTracker.class);
   private static final int MIN_FAILURES = 3;
 
-  /** How long a failed upload is remembered. It must expire, because without further uploads nothing would clear it. */
+  /**
+   * How long a failed upload is remembered. It must expire, because without further uploads nothing
+   * would clear it.
+   */
   static final Duration KEPT = Duration.ofMinutes(5);
 
   private final InstantSource clock;

@@ -158,7 +158,7 @@ class KeyRingBackupCopyTest {
         .doesNotHaveDuplicates();
   }
 
-  private KeyRingLocation place() {
-    return KeyRingLocation.in(home);
+  private KeyRingLocator place() {
+    return KeyRingLocator.in(home);
   }
 }

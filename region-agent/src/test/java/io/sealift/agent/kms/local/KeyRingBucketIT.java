@@ -13,7 +13,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.ManualTime;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.agent.store.s3.BucketLocation;
+import io.sealift.agent.store.s3.BucketStoreLocation;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
@@ -56,7 +56,7 @@ class KeyRingBucketIT extends KmsContract {
   static void start(@TempDir Path directory) throws Exception {
     vault = VaultServer.start(directory.resolve("vault"));
     s3 = S3Server.seaweed(directory.resolve("s3"));
-    bucket = new BucketLocation(s3.bucket("a"), directory, REQUESTS);
+    bucket = new BucketStoreLocation(s3.bucket("a"), directory, REQUESTS);
   }
 
   @BeforeEach
@@ -69,15 +69,15 @@ class KeyRingBucketIT extends KmsContract {
     }
   }
 
-  private KeyRingLocation place(String agent) throws IOException, InterruptedException {
-    return new KeyRingLocation(
+  private KeyRingLocator place(String agent) throws IOException, InterruptedException {
+    return new KeyRingLocator(
         vault.keys("a", home.resolve(agent)),
         bucket::sharedFiles,
         new SimpleMeterRegistry(),
         clock);
   }
 
-  private Kms agent(KeyRingLocation place) throws KmsException {
+  private Kms agent(KeyRingLocator place) throws KmsException {
     return LoneKms.ring(place, REGION, clock).keyService();
   }
 
@@ -100,7 +100,7 @@ class KeyRingBucketIT extends KmsContract {
   void agentsThatStartAndChangeTheRingAtOnceLoseNoKey() throws Exception {
     List<FutureTask<Kms>> agents = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
-      KeyRingLocation place = place(name);
+      KeyRingLocator place = place(name);
       agents.add(
           new FutureTask<>(
               () -> {
@@ -147,7 +147,7 @@ class KeyRingBucketIT extends KmsContract {
 
   @Test
   void aLocalRingMovesInAndAStaleOneNeverWins() throws Exception {
-    KeyRingLocation local = KeyRingLocation.in(home.resolve("one"));
+    KeyRingLocator local = KeyRingLocator.in(home.resolve("one"));
     WrappedKey older = wrapOnce(agent(local), KeyReference.DEFAULT, OWNER);
     KeyRingBackupCopy stale = KeyRingBackupCopy.read(place("one"));
     create(kms(), KEY, OWNER);
@@ -159,7 +159,7 @@ class KeyRingBucketIT extends KmsContract {
     assertThatThrownBy(
             () ->
                 agent(
-                    KeyRingLocation.of(
+                    KeyRingLocator.of(
                         KeyRingSettings.in(home.resolve("one")), bucket::sharedFiles)))
         .hasMessageContaining("keys.vault settings");
     assertThat(customerKeys(kms())).hasSize(1);
@@ -176,7 +176,7 @@ class KeyRingBucketIT extends KmsContract {
         home.resolve("keys.sealed"),
         bucket.sharedFiles().orElseThrow().read("keys/keys.sealed").orElseThrow().bytes());
 
-    agent(KeyRingLocation.of(vault.keys("a", home), Optional::empty))
+    agent(KeyRingLocator.of(vault.keys("a", home), Optional::empty))
         .unwrap(wrapped, CONTEXT)
         .close();
   }
@@ -186,7 +186,7 @@ class KeyRingBucketIT extends KmsContract {
     WrappedKey wrapped = wrapOnce(kms(), KeyReference.DEFAULT, OWNER);
     Map<String, byte[]> saved = KeyRingBackupCopy.read(place("one")).files();
     assertThat(saved).containsOnlyKeys("keys.sealed");
-    assertThatThrownBy(() -> KeyRingBackupCopy.of(saved, KeyRingLocation.in(home)))
+    assertThatThrownBy(() -> KeyRingBackupCopy.of(saved, KeyRingLocator.in(home)))
         .hasMessageContaining("Vault protects it");
     KeyRingBackupCopy backup = KeyRingBackupCopy.of(saved, place("two"));
 
@@ -207,7 +207,7 @@ class KeyRingBucketIT extends KmsContract {
 
   @Test
   void aRingUnderAPasswordIsRefusedInTheBucket() throws Exception {
-    agent(KeyRingLocation.in(home.resolve("one")));
+    agent(KeyRingLocator.in(home.resolve("one")));
     Path local = home.resolve("one/keys.sealed");
     place("one").files().write(KeyRingStorage.RING, Optional.empty(), Files.readAllBytes(local));
     Files.delete(local);

@@ -31,8 +31,8 @@ class KeyRingPasswordsTest {
 
   @TempDir Path home;
 
-  private KeyRingLocation place(Optional<String> command) {
-    return KeyRingLocation.of(
+  private KeyRingLocator place(Optional<String> command) {
+    return KeyRingLocator.of(
         new KeyRingSettings(
             home.resolve("keys"),
             home.resolve("etc/password"),
@@ -78,7 +78,7 @@ class KeyRingPasswordsTest {
       Files.delete(home.resolve("keys/keys.sealed"));
     }
 
-    KeyRingLocation place = place(Optional.of("echo new"));
+    KeyRingLocator place = place(Optional.of("echo new"));
     KeyRingBackupCopy.of(saved, place).restoreTo(place, Instant.EPOCH);
 
     assertThat(start(Optional.of("echo new"))).isEqualTo(id);

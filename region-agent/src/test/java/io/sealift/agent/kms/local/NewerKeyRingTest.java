@@ -22,12 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore moves a damaged key ring away, but must leave that of a later release. */
 class NewerKeyRingTest {
-  private final KeyRingLocation place;
+  private final KeyRingLocator place;
   private final KeyRingBackupCopy backup;
   private final Path file;
 
   NewerKeyRingTest(@TempDir Path root) throws Exception {
-    place = KeyRingLocation.in(root.resolve("keys"));
+    place = KeyRingLocator.in(root.resolve("keys"));
     var unused = LoneKms.ring(place, new RegionId("north"), Clock.systemUTC()).keyService();
     backup = KeyRingBackupCopy.read(place);
     file = root.resolve("keys").resolve(KeyRingStorage.RING);

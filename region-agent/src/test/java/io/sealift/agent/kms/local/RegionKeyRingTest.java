@@ -68,7 +68,7 @@ class RegionKeyRingTest {
   void aRingWithOneCustomerKey() throws KmsException {
     ring =
         new RegionKeyRing(
-            KeyRingLocation.in(home),
+            KeyRingLocator.in(home),
             known,
             clock,
             () -> clock.instant().isBefore(latest) ? clock.instant() : latest,
@@ -299,7 +299,7 @@ class RegionKeyRingTest {
   void aRingServesNothingBeforeACoordinatorHasNamedIt() {
     RegionKeyRing early =
         new RegionKeyRing(
-            KeyRingLocation.in(home),
+            KeyRingLocator.in(home),
             new KeyDirectiveTracker(REGION),
             clock,
             clock,

@@ -15,7 +15,7 @@ import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.ManualTime;
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.agent.testing.VaultServer;
@@ -54,11 +54,11 @@ class VaultKmsIT extends KeyVersionContract {
 
   private RegionKeyRing ring(String key) throws IOException, InterruptedException, KmsException {
     return LoneKms.ring(
-        new KeyRingLocation(vault.keys(key, home), Optional::empty, meters, clock), REGION, clock);
+        new KeyRingLocator(vault.keys(key, home), Optional::empty, meters, clock), REGION, clock);
   }
 
   private Kms withoutVault() throws KmsException {
-    return LoneKms.ring(KeyRingLocation.in(home), REGION, clock).keyService();
+    return LoneKms.ring(KeyRingLocator.in(home), REGION, clock).keyService();
   }
 
   @Override
@@ -118,7 +118,7 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void olderKeysStillOpenButAnOlderRingOpensNoNewOnes() throws Exception {
     WrappedKey older = wrapOnce(withoutVault(), KeyReference.DEFAULT, OWNER);
-    KeyRingBackupCopy stolen = KeyRingBackupCopy.read(KeyRingLocation.in(home));
+    KeyRingBackupCopy stolen = KeyRingBackupCopy.read(KeyRingLocator.in(home));
 
     Kms kms = kms();
     WrappedKey newer = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
@@ -128,7 +128,7 @@ class VaultKmsIT extends KeyVersionContract {
     assertThat(newer.needsVault()).isTrue();
     assertThat(home.resolve("password")).doesNotExist();
     assertThatThrownBy(this::withoutVault).hasMessageContaining("keys.vault settings");
-    KeyRingLocation ofThief = KeyRingLocation.in(home.resolve("thief"));
+    KeyRingLocator ofThief = KeyRingLocator.in(home.resolve("thief"));
     stolen.restoreTo(ofThief, NOW);
     Kms thief = LoneKms.ring(ofThief, REGION, clock).keyService();
     assertRefused(FailureCode.KEY_NOT_FOUND, () -> thief.unwrap(newer, CONTEXT));
@@ -184,10 +184,10 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void anOlderBackupCountsAsNoneAndReplacesNoRingUnderAnotherKey() throws Exception {
     withoutVault();
-    KeyRingBackupCopy older = KeyRingBackupCopy.read(KeyRingLocation.in(home));
+    KeyRingBackupCopy older = KeyRingBackupCopy.read(KeyRingLocator.in(home));
 
     assertThat(ring("contract").copy().orElseThrow().state()).isNotEqualTo(older.state());
-    KeyRingLocation wrong = KeyRingLocation.of(vault.keys("wrong", home), Optional::empty);
+    KeyRingLocator wrong = KeyRingLocator.of(vault.keys("wrong", home), Optional::empty);
     assertThatThrownBy(() -> older.restoreTo(wrong, NOW))
         .hasMessageContaining("check keys.vault.key");
   }

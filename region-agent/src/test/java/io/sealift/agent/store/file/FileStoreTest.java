@@ -55,7 +55,7 @@ class FileStoreTest extends SegmentStoreContract {
     Files.createSymbolicLink(snapshots, snapshots);
 
     assertThatThrownBy(() -> store.isCommitted(SNAPSHOT)).isInstanceOf(StoreException.class);
-    assertThatThrownBy(new DirectoryLocation(directory)::isEmpty)
+    assertThatThrownBy(new DirectoryStoreLocation(directory)::isEmpty)
         .isInstanceOf(StoreException.class);
     Files.delete(snapshots);
   }

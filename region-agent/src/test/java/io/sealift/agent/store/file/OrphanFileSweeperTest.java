@@ -6,10 +6,10 @@ import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.ReferencedFiles;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
@@ -58,7 +58,7 @@ class OrphanFileSweeperTest {
   }
 
   private static void fill(FileStore store) throws StoreException {
-    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       for (int i = 0; i < 64; i++) {
         file.write(ByteBuffer.wrap(new byte[64 << 10]), i * (64L << 10));
       }
@@ -158,7 +158,7 @@ class OrphanFileSweeperTest {
     Path left = Files.createFile(directory.resolve("snapshots/s-1/00000000-a-1.seg.part"));
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
 
-    try (AttemptFile slow = store.create(open, 0, ATTEMPT)) {
+    try (WritableSegmentFile slow = store.create(open, 0, ATTEMPT)) {
       store
           .sweeper(
               new OrphanFilePolicy(
@@ -321,7 +321,7 @@ class OrphanFileSweeperTest {
 
   private static void write(FileStore store, SnapshotId snapshot, SegmentFileName name)
       throws StoreException {
-    try (AttemptFile file = store.create(snapshot, name.segment(), name.attempt())) {
+    try (WritableSegmentFile file = store.create(snapshot, name.segment(), name.attempt())) {
       file.write(ByteBuffer.wrap(new byte[] {7}), 0);
       file.complete();
     }

@@ -4,8 +4,8 @@ import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreIdentityFile;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.agent.testing.RealDisk;
 import io.sealift.model.AttemptId;
 import io.sealift.model.RandomIdSource;
@@ -96,7 +96,7 @@ class PowerCutTest {
   void aSegmentFileIsDurableOnceItIsComplete() throws Exception {
     FileStore store = new FileStore(disk, 0);
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 0, new AttemptId("a-1"))) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, new AttemptId("a-1"))) {
       file.write(ByteBuffer.wrap(new byte[] {7}), 0);
       file.complete();
 
@@ -122,9 +122,9 @@ class PowerCutTest {
   void aStoreKeepsItsIdFromItsFirstSecond() throws Exception {
     StoreIdentityFile marker =
         StoreIdentityFile.open(
-            new DirectoryLocation(disk), new RegionId("north"), new RandomIdSource());
+            new DirectoryStoreLocation(disk), new RegionId("north"), new RandomIdSource());
 
     cutPower();
-    assertThat(new DirectoryLocation(afterwards).identity()).contains(marker.identity());
+    assertThat(new DirectoryStoreLocation(afterwards).identity()).contains(marker.identity());
   }
 }

@@ -33,7 +33,7 @@ class StoreMarkerTest {
   @TempDir Path directory;
 
   private static StoreIdentityFile open(Path root) throws StoreException {
-    return StoreIdentityFile.open(new DirectoryLocation(root), NORTH, new RandomIdSource());
+    return StoreIdentityFile.open(new DirectoryStoreLocation(root), NORTH, new RandomIdSource());
   }
 
   @Test
@@ -56,7 +56,7 @@ class StoreMarkerTest {
     assertThatThrownBy(
             () ->
                 StoreIdentityFile.open(
-                    new DirectoryLocation(directory), SOUTH, new RandomIdSource()))
+                    new DirectoryStoreLocation(directory), SOUTH, new RandomIdSource()))
         .hasMessage("cannot use %s as region south's store: it is region north's store", directory);
   }
 
@@ -127,7 +127,7 @@ class StoreMarkerTest {
 
   @Test
   void aStoreOfAnOlderFormatIsNoDamageAndGetsNoNewMarker() throws Exception {
-    DirectoryLocation location = new DirectoryLocation(directory);
+    DirectoryStoreLocation location = new DirectoryStoreLocation(directory);
     Path marker =
         Files.writeString(
             directory.resolve("store.json"),

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreIdentityFile;
-import io.sealift.agent.store.file.DirectoryLocation;
+import io.sealift.agent.store.file.DirectoryStoreLocation;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
@@ -122,7 +122,7 @@ class BucketProxyTest {
   @Test
   void anAgentCanOpenAStoreInABucketThatRefusesWrites() throws Exception {
     StoreIdentityFile.open(
-        new DirectoryLocation(directory), new RegionId("south"), new RandomIdSource());
+        new DirectoryStoreLocation(directory), new RegionId("south"), new RandomIdSource());
     byte[] marker = Files.readAllBytes(directory.resolve("store.json"));
     proxy.removeContext("/");
     proxy.createContext(
@@ -139,7 +139,7 @@ class BucketProxyTest {
           call.close();
         });
 
-    try (var location = new BucketLocation(settings, directory, new SimpleMeterRegistry())) {
+    try (var location = new BucketStoreLocation(settings, directory, new SimpleMeterRegistry())) {
       assertThatThrownBy(() -> location.check(new AgentId("south-1"))).hasMessageContaining("403");
       assertThat(location.fallBackToReading()).isTrue();
 

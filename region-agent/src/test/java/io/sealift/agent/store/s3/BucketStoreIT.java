@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.ReferencedFiles;
 import io.sealift.agent.store.SegmentStore;
@@ -14,6 +13,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoredFile;
+import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
@@ -78,7 +78,7 @@ class BucketStoreIT extends SegmentStoreContract {
   }
 
   private StoreLocation location(BucketSettings settings) throws StoreException {
-    StoreLocation location = new BucketLocation(settings, scratch(), meters);
+    StoreLocation location = new BucketStoreLocation(settings, scratch(), meters);
     locations.add(location);
     return location;
   }
@@ -100,7 +100,7 @@ class BucketStoreIT extends SegmentStoreContract {
   private static void write(SegmentStore store, AttemptId attempt, byte[] bytes)
       throws StoreException {
     store.prepare(SNAPSHOT);
-    try (AttemptFile file = store.create(SNAPSHOT, 0, attempt)) {
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, attempt)) {
       file.write(ByteBuffer.wrap(bytes), 0);
       file.complete();
     }
@@ -202,8 +202,8 @@ class BucketStoreIT extends SegmentStoreContract {
           throw new StoreException(FailureCode.CANCELLED, "it had to wait");
         };
 
-    try (AttemptFile second = store.create(SNAPSHOT, 1, ATTEMPT)) {
-      try (AttemptFile first = store.create(SNAPSHOT, 0, ATTEMPT)) {
+    try (WritableSegmentFile second = store.create(SNAPSHOT, 1, ATTEMPT)) {
+      try (WritableSegmentFile first = store.create(SNAPSHOT, 0, ATTEMPT)) {
         first.reserve(limit, impatient);
         assertFails(() -> second.reserve(1, impatient), FailureCode.CANCELLED, "had to wait");
         assertThat(scratch().toFile().list()).containsExactly("spare");
@@ -291,15 +291,15 @@ class BucketStoreIT extends SegmentStoreContract {
     SegmentStore store = open();
     write(store, ATTEMPT, new byte[100]);
     AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
-    BufferedObjectCache buffered =
-        new BufferedObjectCache(new ScratchSpace(directory, 399, 0), now::get);
+    DiskBufferedObjectCache buffered =
+        new DiskBufferedObjectCache(new ScratchSpace(directory, 399, 0), now::get);
     LostObjectDetector.Read<StoredFile> whole = () -> store.open(SNAPSHOT, FILE);
 
     buffered.open("first", 100, whole).orElseThrow().close();
     buffered.closeIdle();
     assertThat(buffered.open("second", 100, whole)).isEmpty();
 
-    now.set(Instant.EPOCH.plus(BufferedObjectCache.IDLE));
+    now.set(Instant.EPOCH.plus(DiskBufferedObjectCache.IDLE));
     buffered.closeIdle();
     buffered.open("second", 100, whole).orElseThrow().close();
     buffered.forget("");

@@ -3,9 +3,9 @@ package io.sealift.benchmark.part;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentDecryptor;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.envelope.SegmentOpener;
-import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
@@ -62,7 +62,7 @@ public class SealingBenchmark {
   @Benchmark
   @OperationsPerInvocation(BLOCKS)
   public int open() throws EnvelopeException {
-    try (SegmentOpener opener = new SegmentOpener(key, content, 0, head)) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head)) {
       int length = 0;
       for (int block = 0; block < BLOCKS; block++) {
         length += opener.open(BLOCKS - 1, sealed, plain);
@@ -74,7 +74,7 @@ public class SealingBenchmark {
   /** Heads per second, decrypted and parsed. */
   @Benchmark
   public SegmentHead segmentHead() throws EnvelopeException {
-    try (SegmentOpener opener = new SegmentOpener(key, content, 0, head)) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head)) {
       return opener.head();
     }
   }
@@ -89,7 +89,7 @@ public class SealingBenchmark {
   private byte[] sealSegment() {
     byte[] salt = new byte[32];
     random.nextBytes(salt);
-    try (SegmentSealer sealer = new SegmentSealer(key, content, hashes, salt)) {
+    try (SegmentEncryptor sealer = new SegmentEncryptor(key, content, hashes, salt)) {
       for (int block = 0; block < BLOCKS; block++) {
         sealer.seal(block, plain, BLOCK, sealed);
       }

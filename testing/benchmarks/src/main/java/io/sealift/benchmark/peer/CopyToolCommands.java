@@ -1,6 +1,6 @@
 package io.sealift.benchmark.peer;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import io.sealift.runtime.file.Directories;
@@ -65,7 +65,7 @@ record CopyToolCommands(BaselineCopyTool peer, Path image, Path directory) {
    * @param producer writes to the standard input of the sender; may be empty
    */
   private void stream(String from, List<String> producer) throws IOException, InterruptedException {
-    int port = FreePort.any();
+    int port = FreePortFinder.any();
     String listen = "TCP-LISTEN:%d,bind=127.0.0.1,reuseaddr".formatted(port);
     List<String> sender = socat(from, "TCP:127.0.0.1:" + port);
     try (Programs.RunningPipeline receiving =

@@ -1,6 +1,6 @@
 package io.sealift.benchmark.peer;
 
-import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.ClasspathResources;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +41,7 @@ public final class Programs {
       Class<?> owner, String name, Path directory, List<String> arguments, Duration timeout)
       throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(List.of("bash", "-c", Resources.text(owner, name), name));
+        new ArrayList<>(List.of("bash", "-c", ClasspathResources.text(owner, name), name));
     command.addAll(arguments);
     run(directory, command, timeout);
   }

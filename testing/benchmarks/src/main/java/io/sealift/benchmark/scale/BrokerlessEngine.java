@@ -3,7 +3,7 @@ package io.sealift.benchmark.scale;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
-import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTicketIssuer;
@@ -49,7 +49,7 @@ final class BrokerlessEngine {
 
   BrokerlessEngine(EnginePolicy policy) {
     this.decider = new EngineDecider(policy, ids, ENTRIES.verifier());
-    decider.ownershipClaimed(new Changes(state, now), now);
+    decider.ownershipClaimed(new BatchChanges(state, now), now);
   }
 
   Instant now() {
@@ -74,7 +74,7 @@ final class BrokerlessEngine {
     pass(COMMAND);
     CommandMessage message =
         new CommandMessage("c-" + ids.next(), account, command, Optional.empty());
-    Changes changes = new Changes(state, now);
+    BatchChanges changes = new BatchChanges(state, now);
     decider.command(changes, message, now);
     published.addAll(written(changes));
     CommandOutcome outcome =
@@ -88,7 +88,7 @@ final class BrokerlessEngine {
 
   /** Decides a batch of reports, and everything that is due. Returns the tasks to publish. */
   List<TaskMessage> step(List<byte[]> batch) throws IOException {
-    Changes changes = new Changes(state, now);
+    BatchChanges changes = new BatchChanges(state, now);
     for (byte[] report : batch) {
       try {
         decider.report(changes, reports.decode(report), now);
@@ -99,7 +99,7 @@ final class BrokerlessEngine {
     return written(changes);
   }
 
-  private List<TaskMessage> written(Changes changes) throws IOException {
+  private List<TaskMessage> written(BatchChanges changes) throws IOException {
     decider.advance(changes, now);
     changes.records().values().forEach(record -> record.ifPresent(entities::encode));
     TaskTicketIssuer tickets =

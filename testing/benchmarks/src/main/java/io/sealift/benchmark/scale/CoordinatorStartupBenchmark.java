@@ -10,7 +10,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.NewResourceGroup;
 import io.sealift.runtime.config.ConfigException;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
@@ -42,7 +42,7 @@ final class CoordinatorStartupBenchmark {
       throws IOException, InterruptedException, TimeoutException, ConfigException {
     CoordinatorSettings settings = settings(arguments[0], Path.of(arguments[1]));
     long start = System.nanoTime();
-    try (Telemetry telemetry = new Telemetry();
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
         Coordinator coordinator = Coordinator.start(settings, telemetry)) {
       decide(coordinator);
       double seconds = (System.nanoTime() - start) / 1e9;
@@ -75,7 +75,7 @@ final class CoordinatorStartupBenchmark {
         Files.copy(owner.resolve(file), standby.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
       }
       CoordinatorSettings settings = settings(arguments[0], standby);
-      try (Telemetry telemetry = new Telemetry();
+      try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
           Coordinator coordinator = Coordinator.start(settings, telemetry)) {
         decide(coordinator);
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);

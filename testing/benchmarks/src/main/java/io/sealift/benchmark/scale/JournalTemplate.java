@@ -2,8 +2,8 @@ package io.sealift.benchmark.scale;
 
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.coordinator.state.AcceptedRequest;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaSettings;
@@ -45,7 +45,7 @@ final class JournalTemplate {
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final List<String> TEMPORARY =
-      List.of(CommandOutcome.KIND, AcceptedRequest.KIND, CopyTask.KIND);
+      List.of(CommandOutcome.KIND, AcceptedRequest.KIND, AgentTask.KIND);
 
   /** The prefixes of digests and of the ids of jobs, images and snapshots. Also times. */
   private static final Pattern VARIABLE =

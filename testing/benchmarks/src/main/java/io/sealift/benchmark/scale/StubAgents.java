@@ -14,7 +14,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.SnapshotCommit;
+import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
@@ -64,7 +64,7 @@ final class StubAgents {
     return new SegmentReceipt(segment, attempt, 1, SEGMENT_BYTES, SEGMENT_BYTES + 4096, HASH);
   }
 
-  private CommittedSnapshot committed(SnapshotCommit commit) {
+  private CommittedSnapshot committed(SnapshotToCommit commit) {
     return CommittedSnapshot.of(
         commit.plan().snapshotId(),
         commit.plan().geometry(),

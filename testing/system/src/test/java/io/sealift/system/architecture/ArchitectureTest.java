@@ -108,17 +108,17 @@ class ArchitectureTest {
                     call ->
                         call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
         .containsOnly(
-            "AccessKeyResources.versions", // One account's versions, when its key is changed.
+            "AccessKeyImportsAndHolds.versions", // One account's versions, when its key is changed.
             "AccountCommandValidator.isAdministeredWith", // Accounts, until it finds an
-                                                          // administrator.
-            "EngineTime.after", // Tasks, once at a takeover.
+            // administrator.
+            "EngineClock.after", // Tasks, once at a takeover.
             "JoinedMachineAccessKeys.accounts", // Accounts, when a region is replaced or removed.
             "KeyDirectiveFactory.all", // Keys, once at a takeover.
             "KeyDirectiveFactory.changed", // Regions, at each step of a restore.
             "JournalLossDetector.suspend", // Everything, once for each loss.
             "VersionNumbering.hasReadAll", // Regions, for a new version after a restore.
             "RegionDecider.matching", // Tasks and others, when a region is removed.
-            "StoreDecider.accept"); // Regions, once for each new one.
+            "StoreAssignmentDecider.accept"); // Regions, once for each new one.
   }
 
   /** Jackson returns null for the text {@code null}, and NullAway does not know that. */
@@ -485,7 +485,8 @@ class ArchitectureTest {
             .doNotHaveSimpleName("BillOfMaterials")
             .and()
             // The last two write the options of qemu-img, and read nothing.
-            .haveNameNotMatching(".*\\.(ApiJson|ClientCodec|SourceJsonTrees|QemuImg|VmDiskWriter)")
+            .haveNameNotMatching(
+                ".*\\.(ApiJson|ClientStateFileCodec|OriginalJsonByRecord|QemuImg|Qcow2FileWriter)")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(JsonNode.class));

@@ -16,13 +16,13 @@ class PrivilegeRulesTest {
   /** The classes of commands that open paths themselves, after the reason why root may do that. */
   private static final String CHECKED =
       """
-      from SymlinkSafeFile: Checksum DiskFile DiskFileRange ImageInspector ConcatenatedInputStream NbdInputServer QemuImageLock
+      from SymlinkSafeFile: Checksum DiskFile DiskFileRange ImageInspector ConcatenatedInputStream SandboxInputNbdServer QemuImageLock
       from PathConverter: ExportOutputOptions DiskCreationTransaction BlockDeviceWriter PartialExportFile FilePermissionCopier SocketFile
       from PathConverter: DemoCommand DemoImage DemoScenario TrialDirectoryGuard VmDiskFile
-      after RootPathChecks: ClusterFinder ClusterStatusLock SiteLoginStore KafkaAdminOptions KnownSitesCache
+      after RootPathChecks: ClusterFinder TrialClusterStartupLock SiteLoginStore KafkaAdminOptions KnownSitesCache
       after RootPathChecks: ResumableDownload DownloadDirectory NativeTempDirectoryCheck PartialDownload
-      in the checked cache: FollowDiskCache HookScriptPlatform ImageFollowCommand IncusPlatform OciRegistryPlatform TarFile
-      in a checked site, or as its user: BrokerStorage FreePort JournalRestorer KnownClientAddresses
+      in the checked cache: TemplateDiskCache HookScriptPlatform ImageFollowCommand IncusPlatform OciRegistryPlatform TarFile
+      in a checked site, or as its user: BrokerStorage FreePortFinder JournalRestorer KnownClientAddresses
       in a checked site, or as its user: MachineLayout Role BackedUpSiteFiles SettingsFile
       new temporary files: SingleClientNbdServer QemuImg StoreSettingsChange BackupDownloader ImportWorkspace
       in /etc, /proc or /sys: BlockDevice DoctorCommand SystemdFollowTimers HostName OutageTracker LocalRegionFinder
@@ -62,7 +62,7 @@ class PrivilegeRulesTest {
   void ownersAndModesChangeOnlyAtCheckedPaths() {
     assertThat(
             usersOf(
-                "Files?.set(Owner|Attribute|PosixFilePermissions|\\w+able)|\\w+AttributeView.set(Owner|ResultGroup|Permissions|Acl)"))
+                "Files?.set(Owner|Attribute|PosixFilePermissions|\\w+able)|\\w+AttributeView.set(Owner|ResultGroup|AccessKeyRestrictions|Acl)"))
         .containsOnly(
             "ServiceUser",
             "AtomicFile", // This one and the next two ask RootPathChecks first.
@@ -76,9 +76,9 @@ class PrivilegeRulesTest {
   /** The set-up acts as the user of the services, except in these classes. */
   @Test
   void fewClassesReturnToRoot() {
-    assertThat(usersOf("ActingUser.(asRoot|enterRoot)"))
+    assertThat(usersOf("EffectiveUser.(asRoot|enterRoot)"))
         .containsOnly(
-            "ActingUser",
+            "EffectiveUser",
             "Subprocesses",
             "JoinCommand", // This one and the next: root's login.
             "ServerInitCommand",
@@ -87,7 +87,7 @@ class PrivilegeRulesTest {
             "RestoreContext", // This one and the next: the backups that the user has named.
             "SealedBackup",
             "SystemdServices", // This one and the next: systemd.
-            "SystemTools");
+            "SystemCommandRunner");
   }
 
   /** All others use AtomicFile, Directories and SymlinkSafeFile, which ask RootPathChecks. */

@@ -26,7 +26,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.tls.TlsCertificate;
 import java.nio.ByteBuffer;
@@ -130,7 +130,12 @@ final class HostileSite implements AutoCloseable {
 
   void fetchKey() throws FailureException {
     new SourceControlPortClient(signer, keys, certificate.keyManagers())
-        .request(source, task.grantTicket(), disk().sealId(), new Traces().begin(), StopSignal.NONE)
+        .request(
+            source,
+            task.grantTicket(),
+            disk().sealId(),
+            new TraceParentFactory().begin(),
+            StopSignal.NONE)
         .close();
   }
 

@@ -16,7 +16,7 @@ import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.JoinToken;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.ServerCertificateProbe;
@@ -118,8 +118,8 @@ class JoinAttackIT {
     return JoinToken.parse(command.substring(command.lastIndexOf(' '))).orElseThrow();
   }
 
-  private RoleCertificate southCertificate() {
-    return new RoleCertificate(sites.directory("south").resolve("tls/agent"));
+  private RoleCertificateFiles southCertificate() {
+    return new RoleCertificateFiles(sites.directory("south").resolve("tls/agent"));
   }
 
   @Test
@@ -189,7 +189,7 @@ class JoinAttackIT {
     TlsCertificate foreign =
         new CertificateAuthority(CertificateAuthority.create("other", Instant.now(), LIFETIME))
             .issue("coordinator", List.of("127.0.0.1"), Instant.now(), LIFETIME);
-    Path ofSite = southCertificate().directory().resolve(RoleCertificate.BOTH);
+    Path ofSite = southCertificate().directory().resolve(RoleCertificateFiles.BOTH);
 
     assertImpostorFails(
         command, foreign, "another authority, so no secret was sent: a proxy or firewall ends TLS");
@@ -318,7 +318,7 @@ class JoinAttackIT {
     KafkaSettings stolen =
         new KafkaSettings(
             "127.0.0.1:" + sites.kafkaPort(),
-            RoleCertificate.clientProperties(southCertificate().directory()));
+            RoleCertificateFiles.clientProperties(southCertificate().directory()));
     try (HostileSite thief = new HostileSite(stolen, new RegionId("south"))) {
       Awaitility.await()
           .atMost(ClusterClient.TIMEOUT)
@@ -333,7 +333,8 @@ class JoinAttackIT {
           new ClusterProvisioner(
               new KafkaSettings(
                   stolen.bootstrapServers(),
-                  RoleCertificate.clientProperties(sites.directory("north").resolve("tls/admin"))));
+                  RoleCertificateFiles.clientProperties(
+                      sites.directory("north").resolve("tls/admin"))));
       // A user that a restore has made the journal forget.
       kafka.provision(List.of(), Map.of(new RegionId("south"), "agent-south.7"), (short) 1);
       sites.run("region", "remove", "south", "--force");

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import io.sealift.system.cluster.ClusterClient;
 import java.io.IOException;
 import java.io.Reader;
@@ -90,11 +90,11 @@ record KafkaAttacks(Scene scene, Properties client) {
       var record = new ProducerRecord<>(Topics.COPY_REQUESTS, 0, "attack", bytes);
       record
           .headers()
-          .add(RecordSignature.ACCESS_KEY_ID, signer.id().getBytes(UTF_8))
-          .add(RecordSignature.DATE, time.getBytes(UTF_8))
+          .add(KafkaRecordSignature.ACCESS_KEY_ID, signer.id().getBytes(UTF_8))
+          .add(KafkaRecordSignature.DATE, time.getBytes(UTF_8))
           .add(
-              RecordSignature.SIGNATURE,
-              RecordSignature.sign(signer.secret(), topic, signer.id(), time, bytes)
+              KafkaRecordSignature.SIGNATURE,
+              KafkaRecordSignature.sign(signer.secret(), topic, signer.id(), time, bytes)
                   .getBytes(UTF_8));
       return record;
     }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
@@ -116,7 +116,7 @@ class KafkaPortAttackIT {
   private KafkaSettings as(String site) {
     return new KafkaSettings(
         "127.0.0.1:" + sites.kafkaPort(),
-        RoleCertificate.clientProperties(sites.directory(site).resolve("tls/agent")));
+        RoleCertificateFiles.clientProperties(sites.directory(site).resolve("tls/agent")));
   }
 
   private <T extends AutoCloseable> T hold(T connection) {

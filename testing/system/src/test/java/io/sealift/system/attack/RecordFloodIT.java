@@ -17,7 +17,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
@@ -49,7 +49,7 @@ class RecordFloodIT {
       KafkaSettings stolen =
           new KafkaSettings(
               "127.0.0.1:" + sites.kafkaPort(),
-              RoleCertificate.clientProperties(sites.directory("shop").resolve("tls/agent")));
+              RoleCertificateFiles.clientProperties(sites.directory("shop").resolve("tls/agent")));
 
       assertThat(client.createKey(JoinedSites.SERVER)).isNotEmpty();
       CompletableFuture<Void> flood =

@@ -3,7 +3,7 @@ package io.sealift.system.attack;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.sealift.client.ClientSettings;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TrustedAuthorities;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +38,8 @@ record Server(URI address, SocketFactory sockets) {
   /** The control port of an agent. */
   static Server pinned(String endpoint, String sha256) {
     return new Server(
-        URI.create("https://" + endpoint), LeafCertificateTrust.pinned(sha256).getSocketFactory());
+        URI.create("https://" + endpoint),
+        LeafCertificateChecker.pinned(sha256).getSocketFactory());
   }
 
   Socket connect() throws IOException {

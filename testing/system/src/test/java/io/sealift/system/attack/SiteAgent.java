@@ -6,7 +6,7 @@ import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.net.URI;
 
@@ -22,7 +22,7 @@ record SiteAgent(RegionId region, Server server, String challenge) {
     Server server =
         new Server(
             URI.create("https://" + site.agents().get(0).endpoint()),
-            LeafCertificateTrust.context(anyCertificate -> {}).getSocketFactory());
+            LeafCertificateChecker.context(anyCertificate -> {}).getSocketFactory());
     JsonNode greeting = Call.plain(server, "GET", HostApi.GREET.path(), "").send().json();
     return new SiteAgent(site.region(), server, greeting.required("challenge").asText());
   }

@@ -12,7 +12,7 @@ import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import io.sealift.system.cluster.SignedCaller.Answer;
 import io.sealift.system.harness.Role;
 import java.nio.file.Files;
@@ -232,13 +232,13 @@ class AuditLogIT {
     String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     ProducerRecord<String, byte[]> record =
         new ProducerRecord<>(Topics.COPY_REQUESTS, "token", value);
-    record.headers().add(RecordSignature.ACCESS_KEY_ID, key.id().getBytes(UTF_8));
-    record.headers().add(RecordSignature.DATE, date.getBytes(UTF_8));
+    record.headers().add(KafkaRecordSignature.ACCESS_KEY_ID, key.id().getBytes(UTF_8));
+    record.headers().add(KafkaRecordSignature.DATE, date.getBytes(UTF_8));
     record
         .headers()
         .add(
-            RecordSignature.SIGNATURE,
-            RecordSignature.sign(key.secret(), Topics.COPY_REQUESTS, key.id(), date, value)
+            KafkaRecordSignature.SIGNATURE,
+            KafkaRecordSignature.sign(key.secret(), Topics.COPY_REQUESTS, key.id(), date, value)
                 .getBytes(UTF_8));
     long offset = producer.send(record).get(30, TimeUnit.SECONDS).offset();
     return "%s-0@%d".formatted(Topics.COPY_REQUESTS, offset);

@@ -3,7 +3,7 @@ package io.sealift.system.cluster;
 import static io.sealift.system.harness.JvmCluster.SOUTH;
 
 import io.sealift.agent.RegionAgentSettings;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
@@ -61,11 +61,11 @@ final class Branch implements AutoCloseable {
             .kafka(new LinkedKafka(kafka, toKafka.port()))
             .open(work.resolve("cluster"));
     toCoordinator = new Relay(cluster.endpoint().getPort());
-    int blockPort = FreePort.any();
+    int blockPort = FreePortFinder.any();
     // As at a real site, the agent has the same address after a restart.
     ports =
         new RegionAgentSettings.Ports(
-            blockPort, FreePort.anyBut(blockPort), 0, Optional.empty(), Optional.empty());
+            blockPort, FreePortFinder.anyBut(blockPort), 0, Optional.empty(), Optional.empty());
     cluster.stop(Role.agent(SOUTH));
     cluster.startAgent(Role.agent(SOUTH), ports);
   }

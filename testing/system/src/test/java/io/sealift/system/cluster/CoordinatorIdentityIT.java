@@ -8,7 +8,7 @@ import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.SignedRequest;
 import io.sealift.system.log.ExpectedErrors;
@@ -53,7 +53,7 @@ class CoordinatorIdentityIT {
     kafka.close();
   }
 
-  private Coordinator start(String data, Optional<String> id, Telemetry telemetry)
+  private Coordinator start(String data, Optional<String> id, RoleMetricsRegistry telemetry)
       throws Exception {
     return Coordinator.start(
         LoneCoordinator.settings(
@@ -82,7 +82,7 @@ class CoordinatorIdentityIT {
 
   @Test
   void aCoordinatorOfAnotherClusterIsRefused() throws Exception {
-    try (Telemetry telemetry = new Telemetry();
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
         Coordinator first = start("one", Optional.empty(), telemetry)) {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> owns(first));
 
@@ -97,8 +97,8 @@ class CoordinatorIdentityIT {
 
   @Test
   void oneOfTwoWithTheSameIdStopsDecidingAndSaysSo() throws Exception {
-    try (Telemetry telemetry = new Telemetry();
-        Telemetry another = new Telemetry();
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+        RoleMetricsRegistry another = new RoleMetricsRegistry();
         Coordinator first = start("data", Optional.of("same"), telemetry)) {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> owns(first));
       try (Coordinator second = start("data", Optional.of("same"), another)) {
@@ -120,8 +120,8 @@ class CoordinatorIdentityIT {
     Map<String, String> look;
     Map<String, String> change;
     byte[] group = "{\"name\":\"web\"}".getBytes(UTF_8);
-    try (Telemetry telemetry = new Telemetry();
-        Telemetry another = new Telemetry();
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+        RoleMetricsRegistry another = new RoleMetricsRegistry();
         Coordinator first = start("data", Optional.of("first"), telemetry);
         Coordinator second = start("data", Optional.of("second"), another)) {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> owns(first));
@@ -146,7 +146,7 @@ class CoordinatorIdentityIT {
       assertThat(status(second, "POST", group, later)).isEqualTo(401);
       assertThat(status(second, "GET", NO_BODY, look)).isEqualTo(401);
     }
-    try (Telemetry telemetry = new Telemetry();
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
         Coordinator again = start("data", Optional.of("first"), telemetry)) {
       assertThat(status(again, "POST", group, change)).isEqualTo(401);
       assertThat(status(again, "GET", NO_BODY, look)).isEqualTo(401);

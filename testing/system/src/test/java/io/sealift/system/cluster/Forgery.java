@@ -5,10 +5,10 @@ import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SealedField;
+import io.sealift.agent.envelope.SealedManifestField;
+import io.sealift.agent.envelope.SegmentDecryptor;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.envelope.SegmentOpener;
-import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.FailureException;
@@ -47,8 +47,8 @@ enum Forgery {
     static Opened read(Path file, DataKey key, SealContext context, int segment)
         throws IOException, FailureException {
       byte[] bytes = Files.readAllBytes(file);
-      byte[] start = Arrays.copyOf(bytes, SegmentSealer.headLength(context.geometry(), segment));
-      try (SegmentOpener opener = new SegmentOpener(key, context, segment, start)) {
+      byte[] start = Arrays.copyOf(bytes, SegmentEncryptor.headLength(context.geometry(), segment));
+      try (SegmentDecryptor opener = new SegmentDecryptor(key, context, segment, start)) {
         SegmentHead head = opener.head();
         Map<Integer, byte[]> blocks = new TreeMap<>();
         for (int block : head.hashes().blocks().numbers()) {
@@ -74,9 +74,9 @@ enum Forgery {
       receipts.add(head.receipt(receipt.attempt()));
       forged.add(DiskHashes.Segment.of(head.hashes()));
     }
-    SealedField hashes =
+    SealedManifestField hashes =
         this == ALL_HASHES
-            ? SealedField.of(
+            ? SealedManifestField.of(
                 new DiskHashes(genuine.geometry(), forged),
                 key,
                 genuine.snapshotId(),
@@ -109,7 +109,7 @@ enum Forgery {
     }
     BlockHashes table =
         this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
-    try (SegmentSealer sealer = new SegmentSealer(key, context, table, Salts.generate());
+    try (SegmentEncryptor sealer = new SegmentEncryptor(key, context, table, Salts.generate());
         OutputStream output = Files.newOutputStream(file)) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       blocks.forEach(
@@ -118,11 +118,11 @@ enum Forgery {
             sealer.seal(block, plain, plain.length, sealed);
             frames.writeBytes(sealed);
           });
-      SegmentSealer.HeadAndPadding ends = sealer.finish(receipt.attempt());
+      SegmentEncryptor.HeadAndPadding ends = sealer.finish(receipt.attempt());
       output.write(ends.head());
       frames.writeTo(output);
       output.write(ends.padding());
-      try (SegmentOpener opener = new SegmentOpener(key, context, segment, ends.head())) {
+      try (SegmentDecryptor opener = new SegmentDecryptor(key, context, segment, ends.head())) {
         return opener.head();
       }
     }

@@ -9,7 +9,7 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
-import io.sealift.agent.envelope.SealedField;
+import io.sealift.agent.envelope.SealedManifestField;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.LocalKms;
@@ -119,8 +119,8 @@ final class HostileAgent {
               genuine.context(),
               keys.wrap(KeyReference.DEFAULT, new AccountId("administrator"), context, key),
               genuine.segments(),
-              SealedField.of(genuine.openHashes(key), key, id, Salts.generate()),
-              SealedField.of(new SerializedCatalogEntry(entry), key, id, Salts.generate()));
+              SealedManifestField.of(genuine.openHashes(key), key, id, Salts.generate()),
+              SealedManifestField.of(new SerializedCatalogEntry(entry), key, id, Salts.generate()));
       Files.write(directory.resolve("manifest.json"), ManifestCodec.encode(manifest, key));
     }
     Files.move(directory, cluster.files(region, id.value()).directory());

@@ -6,9 +6,9 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.engine.CopyRequestAuthenticator;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaCommandSender;
-import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.EngineClaim;
@@ -32,7 +32,7 @@ import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskHeader;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.system.kafka.TopicDamage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,9 +64,10 @@ class JobEngineIT {
   @TempDir private Path directory;
   private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
   private final IdSource ids = new RandomIdSource();
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
 
-  private RequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
+  private CopyRequestAuthenticator authenticator =
+      (state, headers, value, now) -> TestEngine.ACCOUNT;
 
   private TestEngine engine(KafkaSettings kafka, String id) throws IOException {
     return engine(kafka, id, Set.of(REGION));

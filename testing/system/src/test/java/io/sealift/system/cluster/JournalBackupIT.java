@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.JournalTopicClient;
@@ -61,7 +61,8 @@ class JournalBackupIT {
   }
 
   /** Does the work of a coordinator, because none would start in this state. */
-  private static void assertNoBackup(CoordinatorFiles files, KafkaSettings kafka, String reason) {
+  private static void assertNoBackup(
+      CoordinatorDataDirectory files, KafkaSettings kafka, String reason) {
     var source = new HeadOfficeBackupSource(files, new JournalTopicClient(kafka), Map::of);
     assertThatThrownBy(
             () -> source.withJournal(source.parts()).writeTo(OutputStream.nullOutputStream()))
@@ -96,7 +97,8 @@ class JournalBackupIT {
   @Test
   void aLostJournalComesBackForEveryCoordinatorAndOnlyWithANewAccessKey() throws Exception {
     Path disk = DISK.write(work.resolve("disk.raw"));
-    CoordinatorFiles files = new CoordinatorFiles(work.resolve("cluster").resolve("coordinator"));
+    CoordinatorDataDirectory files =
+        new CoordinatorDataDirectory(work.resolve("cluster").resolve("coordinator"));
     try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       Files.write(
           work.resolve("coordinator.properties"),
@@ -161,7 +163,7 @@ class JournalBackupIT {
   }
 
   private void aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(
-      JvmCluster cluster, CoordinatorFiles files, SavedBackup older) throws IOException {
+      JvmCluster cluster, CoordinatorDataDirectory files, SavedBackup older) throws IOException {
     PublicRecoveryKeyFile before = PublicRecoveryKeyFile.read(files).orElseThrow();
     JsonNode printed =
         administrator(cluster).here("backup", "new-key", "--recovery-key", older.key().toString());
@@ -180,7 +182,7 @@ class JournalBackupIT {
   }
 
   private void secretsOfAFailedStartAreNotSavedButReplaced(
-      CoordinatorFiles files, KafkaSettings kafka, SavedBackup backup) throws IOException {
+      CoordinatorDataDirectory files, KafkaSettings kafka, SavedBackup backup) throws IOException {
     String secrets = Files.readString(files.secrets());
     String administrator = Files.readString(files.administrator());
     Files.delete(files.secrets());

@@ -14,7 +14,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import java.net.URI;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class KafkaGoneIT {
     this.kafka = new EmbeddedKafka(kafkaDirectory, 0);
   }
 
-  private Coordinator start(Telemetry telemetry) throws Exception {
+  private Coordinator start(RoleMetricsRegistry telemetry) throws Exception {
     return Coordinator.start(
         LoneCoordinator.settings(
             Optional.empty(),
@@ -63,7 +63,7 @@ class KafkaGoneIT {
 
   @Test
   void changesAreToldToComeLaterAndLooksAreAnswered() throws Exception {
-    try (Telemetry telemetry = new Telemetry();
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
         Coordinator coordinator = start(telemetry)) {
       AccessKey key = coordinator.administratorKey();
       URI address = URI.create("http://127.0.0.1:%d/".formatted(coordinator.port()));

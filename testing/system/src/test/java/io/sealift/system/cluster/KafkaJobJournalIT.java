@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.engine.AppendRefusedException;
-import io.sealift.coordinator.engine.JobJournal;
 import io.sealift.coordinator.engine.JobJournalContract;
+import io.sealift.coordinator.engine.Journal;
 import io.sealift.coordinator.engine.JournalAccessLostException;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
-import io.sealift.coordinator.engine.KafkaJobJournal;
+import io.sealift.coordinator.engine.KafkaJournal;
 import io.sealift.coordinator.engine.Outbox;
 import io.sealift.coordinator.engine.UnusableJournalException;
 import io.sealift.coordinator.query.ClusterStateReplica;
@@ -74,12 +74,12 @@ class KafkaJobJournalIT extends JobJournalContract {
   }
 
   @Override
-  protected JobJournal open() {
+  protected Journal open() {
     return new FollowedJournal();
   }
 
   /** A journal with the reader that it needs. */
-  private final class FollowedJournal implements JobJournal {
+  private final class FollowedJournal implements Journal {
     final List<Long> read = new CopyOnWriteArrayList<>();
     private final JournalFollower follower =
         new JournalFollower(new ClusterStateReplica(), entity -> {});
@@ -92,8 +92,8 @@ class KafkaJobJournalIT extends JobJournalContract {
               read.add(record.offset());
               follower.handle(record);
             });
-    private final KafkaJobJournal journal =
-        new KafkaJobJournal(kafka, follower, mark(), Clock.systemUTC());
+    private final KafkaJournal journal =
+        new KafkaJournal(kafka, follower, mark(), Clock.systemUTC());
 
     @Override
     public ClaimResult claim(String coordinatorId) throws JournalAccessLostException {
@@ -116,7 +116,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   @Test
   void aTakeoverReadsOnlyWhatTheStandbyHasNotRead() throws Exception {
     Map<String, Optional<Entity>> many = garbage(2_000);
-    try (JobJournal owner = open();
+    try (Journal owner = open();
         FollowedJournal standby = new FollowedJournal()) {
       owner.claim("coordinator-1");
       owner.append(many, Outbox.EMPTY);
@@ -126,7 +126,7 @@ class KafkaJobJournalIT extends JobJournalContract {
       int before = standby.read.size();
       owner.append(SOMETHING, Outbox.EMPTY);
 
-      JobJournal.ClaimResult claimed = standby.claim("coordinator-2");
+      Journal.ClaimResult claimed = standby.claim("coordinator-2");
 
       assertThat(claimed.state().entities()).containsKeys(GARBAGE.key()).hasSize(many.size() + 2);
       // Another record, the two of the claim, and the one that tells the reader where to stop.
@@ -143,7 +143,7 @@ class KafkaJobJournalIT extends JobJournalContract {
     JournalFollower follower =
         new JournalFollower(view, entity -> sizes.add(view.read(ClusterState::size)));
     KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
-    try (JobJournal owner = open();
+    try (Journal owner = open();
         TopicReader reader =
             TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, follower)) {
       owner.claim("coordinator-1");
@@ -178,7 +178,7 @@ class KafkaJobJournalIT extends JobJournalContract {
 
   @Test
   void aJournalThatWasMadeAnewIsNotGoneOnWith() throws Exception {
-    try (JobJournal owner = open()) {
+    try (Journal owner = open()) {
       mark().recordGeneration(owner.claim("coordinator-1").generation());
       new TopicChanges(kafka, REGIONS).makeAnew(Topics.JOURNAL);
 
@@ -186,7 +186,7 @@ class KafkaJobJournalIT extends JobJournalContract {
           .isInstanceOf(UnusableJournalException.class)
           .hasMessageContaining("Stop all coordinators, and run sealift restore");
     }
-    try (JobJournal next = open()) {
+    try (Journal next = open()) {
       assertThatThrownBy(() -> next.claim("coordinator-2"))
           .isInstanceOf(UnusableJournalException.class)
           .hasMessageContaining("it ends at generation 0")
@@ -200,7 +200,7 @@ class KafkaJobJournalIT extends JobJournalContract {
         new PendingSnapshotDeletion(REGIONS.get(0), new SnapshotId("s-2"), false);
     Map<String, Optional<Entity>> more = Map.of(other.key(), Optional.of(other));
     new TopicChanges(kafka, REGIONS).limitRecords(Topics.DEAD_LETTERS, 1_000);
-    try (JobJournal owner = open()) {
+    try (Journal owner = open()) {
       owner.claim("coordinator-1");
       // The first is refused by the client, the second by the broker.
       for (int size : new int[] {9 << 20, 2_000}) {
@@ -221,12 +221,12 @@ class KafkaJobJournalIT extends JobJournalContract {
 
   @Test
   void aJournalThatLostItsFirstRecordsIsNotGoneOnWith() throws Exception {
-    try (JobJournal owner = open()) {
+    try (Journal owner = open()) {
       owner.claim("coordinator-1");
       owner.append(SOMETHING, Outbox.EMPTY);
     }
     new TopicChanges(kafka, REGIONS).cutOff(Topics.JOURNAL, 2);
-    try (JobJournal next = open()) {
+    try (Journal next = open()) {
       assertThatThrownBy(() -> next.claim("coordinator-2"))
           .isInstanceOf(UnusableJournalException.class)
           .hasMessageContaining("lost its first 2 records");
@@ -235,7 +235,7 @@ class KafkaJobJournalIT extends JobJournalContract {
 
   @Test
   void whatKafkaForgotToEndCountsForTheNextOwnerAsForEverybody() throws Exception {
-    try (JobJournal owner = open()) {
+    try (Journal owner = open()) {
       owner.claim("coordinator-1");
       owner.append(SOMETHING, Outbox.EMPTY);
     }
@@ -248,7 +248,7 @@ class KafkaJobJournalIT extends JobJournalContract {
     broker = new EmbeddedKafka(directory, 0);
     assertThat(garbageWritten()).isEmpty();
 
-    try (JobJournal next = open()) {
+    try (Journal next = open()) {
       assertThat(next.claim("coordinator-2").state().find(GARBAGE.key())).contains(GARBAGE);
     }
 

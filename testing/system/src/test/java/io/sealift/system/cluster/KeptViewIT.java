@@ -3,7 +3,7 @@ package io.sealift.system.cluster;
 import static io.sealift.system.cluster.BranchHost.assertFails;
 import static io.sealift.system.harness.JvmCluster.SOUTH;
 
-import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.system.harness.JvmCluster;
@@ -53,8 +53,8 @@ class KeptViewIT {
     branch.close();
   }
 
-  private CoordinatorFiles files() {
-    return new CoordinatorFiles(cluster.directory().resolve("coordinator"));
+  private CoordinatorDataDirectory files() {
+    return new CoordinatorDataDirectory(cluster.directory().resolve("coordinator"));
   }
 
   private void restore(SavedBackup backup) throws IOException {

@@ -7,9 +7,9 @@ import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
+import io.sealift.coordinator.engine.CopyRequestAuthenticator;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaCommandSender;
-import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TestSigner;
@@ -21,7 +21,7 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,7 @@ class LateCommandIT {
   @TempDir private Path directory;
   private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
   private final IdSource ids = new RandomIdSource();
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
 
   @Test
   void aCommandThatTheEngineFinishesAfterItsRefusalIsNotCarriedOut() throws Exception {
@@ -62,7 +62,7 @@ class LateCommandIT {
         () ->
             new EngineDecider(
                 TestPolicies.defaults(Set.of(REGION)), slowIds, TestSigner.SIGNER.verifier());
-    RequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
+    CopyRequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);

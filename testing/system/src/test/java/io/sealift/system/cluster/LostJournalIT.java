@@ -8,7 +8,7 @@ import io.sealift.coordinator.Coordinator;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.system.kafka.TopicChanges;
 import io.sealift.system.log.ExpectedErrors;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class LostJournalIT {
 
   @TempDir private Path directory;
 
-  private Coordinator start(KafkaSettings kafka, Telemetry telemetry) throws Exception {
+  private Coordinator start(KafkaSettings kafka, RoleMetricsRegistry telemetry) throws Exception {
     return Coordinator.start(
         LoneCoordinator.settings(Optional.empty(), REGIONS, kafka, directory.resolve("data")),
         telemetry);
@@ -60,7 +60,7 @@ class LostJournalIT {
     Path mark = directory.resolve("data").resolve("journal.generation");
     try (EmbeddedKafka broker =
             new EmbeddedKafka(Files.createDirectories(directory.resolve("kafka")), 0);
-        Telemetry telemetry = new Telemetry()) {
+        RoleMetricsRegistry telemetry = new RoleMetricsRegistry()) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       try (Coordinator coordinator = start(kafka, telemetry)) {
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(mark));

@@ -1,6 +1,6 @@
 package io.sealift.system.cluster;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.system.harness.Unchecked;
 import java.io.Closeable;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public final class Relay implements AutoCloseable {
 
   /** Listens on a port that is free on both addresses. */
   public Relay() throws IOException {
-    this(FreePort.any());
+    this(FreePortFinder.any());
   }
 
   /** Stands before a server that listens on this port of the loopback address. */

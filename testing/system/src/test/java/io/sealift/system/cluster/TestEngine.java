@@ -1,14 +1,14 @@
 package io.sealift.system.cluster;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.engine.CopyRequestAuthenticator;
+import io.sealift.coordinator.engine.DecisionEngine;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.engine.OutboxMessageFactory;
-import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterStateReplica;
@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** A coordinator's engine, with the reader of the journal that it follows. */
-record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable {
+record TestEngine(TopicReader reader, DecisionEngine engine) implements AutoCloseable {
   static final AccountId ACCOUNT = new AccountId("admin");
   private static final Account.StoredAccessKey ACCESS_KEY =
       new Account.StoredAccessKey("ak-admin", "sealed", true);
@@ -63,7 +63,7 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
       String id,
       Set<RegionId> regions,
       KafkaHealth health,
-      RequestAuthenticator authenticator)
+      CopyRequestAuthenticator authenticator)
       throws IOException {
     Supplier<EngineDecider> deciders =
         () ->
@@ -78,7 +78,7 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
       String id,
       Supplier<EngineDecider> deciders,
       KafkaHealth health,
-      RequestAuthenticator authenticator)
+      CopyRequestAuthenticator authenticator)
       throws IOException {
     IdSource ids = new RandomIdSource();
     JournalFollower journal = new JournalFollower(new ClusterStateReplica(), entity -> {});
@@ -91,9 +91,9 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
             Clock.systemUTC());
     return new TestEngine(
         TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, journal),
-        JobEngine.start(
+        DecisionEngine.start(
             kafka,
-            new JobEngine.Member(id, Duration.ofSeconds(6)),
+            new DecisionEngine.Member(id, Duration.ofSeconds(6)),
             deciders,
             authenticator,
             new OutboxMessageFactory(
@@ -101,13 +101,13 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
                 new TicketSigner("tk" + ids.next()),
                 TestSigner.SIGNER,
                 ADMINISTRATOR),
-            new JobEngine.EngineEnvironment(
+            new DecisionEngine.EngineEnvironment(
                 Clock.systemUTC(),
                 new SimpleMeterRegistry(),
                 journal,
                 JournalHighWaterMark.open(directory.resolve(id)),
                 health,
-                new CoordinatorAudit(trail, key -> Optional.empty()))));
+                new CoordinatorAuditLogger(trail, key -> Optional.empty()))));
   }
 
   boolean isOwner() {

@@ -12,9 +12,9 @@ import io.sealift.model.TraceParent;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.telemetry.Traces;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import io.sealift.system.cluster.LogLines.Line;
 import io.sealift.system.cluster.SignedCaller.Answer;
 import io.sealift.system.harness.JvmCluster;
@@ -44,7 +44,7 @@ class TraceIT {
   private static final TestDisk DISK = new TestDisk(43, 3, 2);
   private static final int SLOW = 1 << 20;
 
-  private final Traces traces = new Traces();
+  private final TraceParentFactory traces = new TraceParentFactory();
   private final LogLines log = new LogLines();
   private final JvmCluster cluster;
   private final ClusterClient client;
@@ -172,11 +172,11 @@ class TraceIT {
     record
         .headers()
         .add("traceparent", header.getBytes(UTF_8))
-        .add(RecordSignature.ACCESS_KEY_ID, key.id().getBytes(UTF_8))
-        .add(RecordSignature.DATE, date.getBytes(UTF_8))
+        .add(KafkaRecordSignature.ACCESS_KEY_ID, key.id().getBytes(UTF_8))
+        .add(KafkaRecordSignature.DATE, date.getBytes(UTF_8))
         .add(
-            RecordSignature.SIGNATURE,
-            RecordSignature.sign(key.secret(), Topics.COPY_REQUESTS, key.id(), date, value)
+            KafkaRecordSignature.SIGNATURE,
+            KafkaRecordSignature.sign(key.secret(), Topics.COPY_REQUESTS, key.id(), date, value)
                 .getBytes(UTF_8));
     try (var producer =
         new KafkaProducer<String, byte[]>(KafkaSettings.of(cluster.kafkaServers()).producer())) {

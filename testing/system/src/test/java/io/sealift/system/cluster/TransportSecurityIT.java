@@ -6,7 +6,7 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.model.RegionId;
@@ -248,8 +248,8 @@ class TransportSecurityIT {
             .replace(
                 "north.example:8080",
                 "127.0.0.1:%d; proxy_ssl_name localhost".formatted(cluster.endpoint().getPort()));
-    int right = FreePort.any();
-    int wrong = FreePort.anyBut(right);
+    int right = FreePortFinder.any();
+    int wrong = FreePortFinder.anyBut(right);
     String temporary =
         Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
             .map(kind -> kind + "_temp_path tmp;")

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.tls.LeafCertificateTrust;
+import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +67,7 @@ class WithdrawnRightsIT {
               .build();
       return HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
-          .sslContext(LeafCertificateTrust.pinned(offer.path("certificateSha256").asText()))
+          .sslContext(LeafCertificateChecker.pinned(offer.path("certificateSha256").asText()))
           .build()
           .send(announcement, HttpResponse.BodyHandlers.ofString());
     }

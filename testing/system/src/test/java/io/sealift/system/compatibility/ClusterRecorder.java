@@ -6,7 +6,7 @@ import static io.sealift.system.compatibility.KeptCluster.RECORDED_AT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.system.fault.WallClocks;
 import io.sealift.system.harness.Role;
 import io.sealift.system.process.Shell;
@@ -78,7 +78,7 @@ public final class ClusterRecorder {
         "server init --host 127.0.0.1 --region north --dir ./north"
             + " --set authority.certificate-lifetime=30d --set coordinator.metrics-port=0"
             + " --set coordinator.port=%d --set broker.port=%d"
-                .formatted(FreePort.any(), FreePort.any());
+                .formatted(FreePortFinder.any(), FreePortFinder.any());
     Files.writeString(
         cluster.file("recovery.key"),
         cluster.runAs(ADMINISTRATOR, init + agentOptions()).required("recoveryKey").asText());
@@ -91,7 +91,7 @@ public final class ClusterRecorder {
   private static String agentOptions() throws IOException {
     return " --set agent.bind-host=127.0.0.1 --set agent.management-port=0"
         + " --set agent.block-port=%d --set agent.control-port=%d"
-            .formatted(FreePort.any(), FreePort.any());
+            .formatted(FreePortFinder.any(), FreePortFinder.any());
   }
 
   private static void publish(KeptCluster cluster) throws IOException {

@@ -3,7 +3,7 @@ package io.sealift.system.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.system.cluster.FileTree;
 import io.sealift.system.harness.ProcessCluster;
 import io.sealift.system.process.SealiftProcess;
@@ -54,7 +54,7 @@ final class KeptCluster extends ProcessCluster {
     Map<String, String> ports = new HashMap<>();
     for (Path file : files) {
       for (MatchResult port : PORT.matcher(Files.readString(file)).results().toList()) {
-        ports.put(port.group(1), Integer.toString(FreePort.any()));
+        ports.put(port.group(1), Integer.toString(FreePortFinder.any()));
       }
     }
     UnaryOperator<String> moved =

@@ -4,7 +4,7 @@ import static io.sealift.system.compatibility.KeptCluster.ADMINISTRATOR;
 import static io.sealift.system.compatibility.KeptCluster.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.system.harness.Role;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class KeptClusterIT {
       throws IOException {
     try (KeptCluster cluster = KeptCluster.unpack(release, work)) {
       for (String holder : List.of("north/tls/broker-1", "south/tls/agent")) {
-        assertThat(CertificateExpiry.of(new RoleCertificate(cluster.file(holder)).read()))
+        assertThat(CertificateExpiry.of(new RoleCertificateFiles(cluster.file(holder)).read()))
             .isBefore(Instant.now());
       }
       // Without the head office, only the stored view and the saved login can make this work.

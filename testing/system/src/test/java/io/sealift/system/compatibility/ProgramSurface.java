@@ -7,7 +7,7 @@ import io.sealift.app.broker.BrokerConfig;
 import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.protocol.message.KeyTestRequest;
 import io.sealift.protocol.message.SegmentTransferHandshake;
@@ -118,7 +118,7 @@ final class ProgramSurface {
 
   private static void messages(Surface surface) {
     Map<String, Class<?>> types = new TreeMap<>(KeptMessages.FAMILIES);
-    types.put("archive", ArchivedWork.class);
+    types.put("archive", ArchivedJobOrOperation.class);
     types.put("catalog-entry", CatalogEntry.class);
     types.put("site-image", SiteImage.class);
     types.put("ticket", TransferTicket.class);

@@ -4,11 +4,11 @@ import static java.util.stream.Collectors.joining;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
-import io.sealift.runtime.telemetry.Metric;
+import io.sealift.runtime.telemetry.MetricDescription;
 import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.runtime.telemetry.SiteMetricNames;
 import io.sealift.runtime.telemetry.TargetMetricNames;
-import io.sealift.runtime.telemetry.Telemetry;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,8 @@ public final class MetricsPage {
     lines.add(
         "A histogram has three series: `_bucket` with the tag `le`, `_count` and `_sum`. All"
             + " histograms have the same bounds:");
-    lines.add(Telemetry.BUCKETS.stream().map(MetricsPage::bound).collect(joining(", ")) + ".");
+    lines.add(
+        RoleMetricsRegistry.BUCKETS.stream().map(MetricsPage::bound).collect(joining(", ")) + ".");
     lines.add("");
     lines.add("| metric | kind | unit | tags | meaning |");
     lines.add("|---|---|---|---|---|");
@@ -54,17 +55,17 @@ public final class MetricsPage {
   }
 
   private static String row(Field field) {
-    @Nullable Metric metric = field.getAnnotation(Metric.class);
+    @Nullable MetricDescription metric = field.getAnnotation(MetricDescription.class);
     if (metric == null) {
       throw new IllegalStateException("metric without a description: " + field.getName());
     }
     return "| `%s` | %s | %s | %s | %s |"
         .formatted(
             prometheusName(value(field), metric),
-            metric.kind() == Metric.Kind.TIMER
+            metric.kind() == MetricDescription.Kind.TIMER
                 ? "histogram"
                 : metric.kind().name().toLowerCase(Locale.ROOT),
-            metric.kind() == Metric.Kind.TIMER ? "seconds" : metric.unit(),
+            metric.kind() == MetricDescription.Kind.TIMER ? "seconds" : metric.unit(),
             String.join(
                 "; ", Arrays.stream(metric.tags().split("; ")).map(MetricsPage::tag).toList()),
             metric.meaning());
@@ -81,7 +82,7 @@ public final class MetricsPage {
         : colon < 0 ? "`" + tag + "`" : "`" + tag.substring(0, colon) + "`" + tag.substring(colon);
   }
 
-  private static String prometheusName(String name, Metric metric) {
+  private static String prometheusName(String name, MetricDescription metric) {
     Meter.Type type =
         switch (metric.kind()) {
           case COUNTER -> Meter.Type.COUNTER;
@@ -91,7 +92,7 @@ public final class MetricsPage {
     @Nullable String unit = metric.unit().isEmpty() ? null : metric.unit().replace(' ', '_');
     // The registry adds the suffix of counters when it is scraped.
     return PROMETHEUS.name(name, type, unit)
-        + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "");
+        + (metric.kind() == MetricDescription.Kind.COUNTER ? "_total" : "");
   }
 
   private static String value(Field field) {

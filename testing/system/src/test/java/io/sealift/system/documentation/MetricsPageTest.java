@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class MetricsPageTest {
   @Test
   void theNamesOnThePageAreThoseThatPrometheusShows() {
-    try (Telemetry telemetry = new Telemetry()) {
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry()) {
       PrometheusMeterRegistry registry = telemetry.registry();
       registry.counter(MetricNames.BYTES, "path", "sendfile").increment();
       registry.timer(MetricNames.DECISION_LATENCY);
@@ -32,7 +32,7 @@ class MetricsPageTest {
 
   @Test
   void durationsAreHistogramsOfFewBuckets() {
-    try (Telemetry telemetry = new Telemetry()) {
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry()) {
       telemetry.registry().timer(MetricNames.KMS_CALLS).record(Duration.ofMillis(30));
 
       assertThat(telemetry.scrape())
@@ -40,13 +40,13 @@ class MetricsPageTest {
           .contains("sealift_kms_calls_seconds_bucket{le=\"0.1\"} 1")
           .contains("sealift_kms_calls_seconds_bucket{le=\"+Inf\"} 1");
       assertThat(telemetry.scrape().lines().filter(line -> line.contains("_bucket{")))
-          .hasSize(Telemetry.BUCKETS.size() + 1);
+          .hasSize(RoleMetricsRegistry.BUCKETS.size() + 1);
     }
   }
 
   @Test
   void aTagOfAllIsOnTheProductsMetricsOnly() {
-    try (Telemetry telemetry = new Telemetry()) {
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry()) {
       telemetry.tagAll("region", "north");
       telemetry.registry().counter(MetricNames.BYTES, "path", "zero").increment();
 
@@ -59,7 +59,7 @@ class MetricsPageTest {
 
   @Test
   void secondsThatAreCountedBearTheirUnit() {
-    try (Telemetry telemetry = new Telemetry()) {
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry()) {
       Counter.builder(MetricNames.STAGE_TIME)
           .baseUnit("seconds")
           .tag("stage", "sync")
@@ -72,7 +72,7 @@ class MetricsPageTest {
 
   @Test
   void theJvmsOwnMetricsAreThereToo() {
-    try (Telemetry telemetry = new Telemetry()) {
+    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry()) {
       assertThat(telemetry.scrape()).contains("jvm_memory_used_bytes", "jvm_threads_live_threads");
     }
   }

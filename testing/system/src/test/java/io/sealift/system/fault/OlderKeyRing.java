@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
-import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.system.process.SavedBackup;
@@ -48,7 +48,7 @@ record OlderKeyRing(Operator operator, String key, int version, String image, Sa
   }
 
   private static int versionIn(KeyRingSettings keys, String key) throws IOException {
-    return KeyRingBackupCopy.read(KeyRingLocation.of(keys, Optional::empty)).keys().stream()
+    return KeyRingBackupCopy.read(KeyRingLocator.of(keys, Optional::empty)).keys().stream()
         .filter(found -> found.keyId().value().equals(key))
         .findAny()
         .orElseThrow()

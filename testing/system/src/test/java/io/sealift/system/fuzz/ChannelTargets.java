@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
+import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.patch.PatchBuffers;
@@ -132,7 +132,7 @@ final class ChannelTargets {
 
   private static BlockSet receive(byte[] input) throws FailureException {
     try (SealedChannel channel = channel(input);
-        CheckedBlock buffer = new CheckedBlock(BLOCK)) {
+        VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(BLOCK)) {
       ChannelSegmentSource source = new ChannelSegmentSource(channel, SHAPE, 0, bytes -> {});
       hashes().require(source.hashes());
       SegmentReceiver receiver =
@@ -157,7 +157,7 @@ final class ChannelTargets {
     return request;
   }
 
-  private static void requireGenuine(CheckedBlock block) {
+  private static void requireGenuine(VerifiedBlockBuffer block) {
     int start = block.number() * BLOCK;
     assertThat(Arrays.copyOf(block.plain(), block.length()))
         .isEqualTo(Arrays.copyOfRange(BYTES, start, start + SHAPE.blockLength(0, block.number())));

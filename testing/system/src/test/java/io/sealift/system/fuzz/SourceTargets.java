@@ -10,7 +10,7 @@ import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockPortUrlPath;
 import io.sealift.agent.transfer.FingerprintReply;
-import io.sealift.agent.transfer.SignedCall;
+import io.sealift.agent.transfer.SignedRequestFields;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureException;
@@ -47,8 +47,8 @@ final class SourceTargets {
   private static final TicketSigner COORDINATOR = new TicketSigner("c-1", CLOCK);
   private static final TransferTicket TICKET =
       new TransferTicket.TryKey(NORTH, "ab", Instant.EPOCH);
-  private static final SignedCall CALL =
-      new SignedCall("GET", "/v1/grants", COORDINATOR.sign(TICKET));
+  private static final SignedRequestFields CALL =
+      new SignedRequestFields("GET", "/v1/grants", COORDINATOR.sign(TICKET));
   private static final TicketVerifier TICKETS = new TicketVerifier(CLOCK);
   private static final AgentSigner CALLER = new AgentSigner(new AgentId("agent-1"), TICKETS);
   private static final AgentRegistry AGENTS = new AgentRegistry();

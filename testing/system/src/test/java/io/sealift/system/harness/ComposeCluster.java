@@ -3,7 +3,7 @@ package io.sealift.system.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.client.ClientSettings;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.container.ComposePrometheus;
@@ -73,7 +73,7 @@ public final class ComposeCluster implements Cluster {
     // Brokers advertise their ports, so Docker cannot choose these.
     for (int broker = 1; broker <= 3; broker++) {
       environment.put(
-          "SEALIFT_KAFKA_PORT_" + broker, Integer.toString(Unchecked.get(FreePort::any)));
+          "SEALIFT_KAFKA_PORT_" + broker, Integer.toString(Unchecked.get(FreePortFinder::any)));
     }
     this.docker = new Docker(environment);
   }

@@ -1,6 +1,6 @@
 package io.sealift.system.harness;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
@@ -20,8 +20,8 @@ import java.util.Optional;
 public final class JoinedSites extends ProcessCluster {
   public static final String SERVER = "north";
 
-  private final int apiPort = FreePort.any();
-  private final int kafkaPort = FreePort.any();
+  private final int apiPort = FreePortFinder.any();
+  private final int kafkaPort = FreePortFinder.any();
   private final String recoveryKey;
 
   /** Writes the server's settings, and starts nothing. */

@@ -25,7 +25,7 @@ import io.sealift.net.kafka.Principals;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.config.ByteSize;
-import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.cluster.ClearKafka;
 import io.sealift.system.cluster.ClusterClient;
@@ -73,14 +73,14 @@ public final class JvmCluster implements Cluster {
   private int coordinatorPort;
 
   /** A part that runs, with its metrics. */
-  private record RunningAgent(RegionAgent agent, Telemetry telemetry) {
+  private record RunningAgent(RegionAgent agent, RoleMetricsRegistry telemetry) {
     void close() {
       agent.close();
       telemetry.close();
     }
   }
 
-  private record RunningCoordinator(Coordinator coordinator, Telemetry telemetry) {}
+  private record RunningCoordinator(Coordinator coordinator, RoleMetricsRegistry telemetry) {}
 
   private Duration archiveAfter = Duration.ofDays(30);
 
@@ -249,7 +249,7 @@ public final class JvmCluster implements Cluster {
 
   /** Starts the coordinator, on the same port and data as the one before it. */
   private void startCoordinator() throws IOException, InterruptedException, TimeoutException {
-    Telemetry telemetry = new Telemetry();
+    RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
     Coordinator started =
         Coordinator.start(
             new CoordinatorSettings(
@@ -313,7 +313,7 @@ public final class JvmCluster implements Cluster {
       Role role, Duration stopGrace, String advertisedHost, RegionAgentSettings.Ports ports)
       throws IOException {
     String region = role.site();
-    Telemetry telemetry = new Telemetry();
+    RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
     RegionAgentSettings settings =
         new RegionAgentSettings(
             new AgentId(agentName(role)),

@@ -2,7 +2,7 @@ package io.sealift.system.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.system.process.KafkaMain;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
@@ -28,8 +28,8 @@ public final class SeparateRoles extends ProcessCluster {
   private static final List<Role> COORDINATORS =
       List.of(Role.COORDINATOR, Role.COORDINATOR.withNumber(2));
 
-  private final int kafkaPort = FreePort.any();
-  private final int apiPort = FreePort.any();
+  private final int kafkaPort = FreePortFinder.any();
+  private final int apiPort = FreePortFinder.any();
   private final Map<Role, URI> metrics = new HashMap<>();
   private final HttpClient http = HttpClient.newHttpClient();
   private boolean withStandby;
@@ -46,7 +46,8 @@ public final class SeparateRoles extends ProcessCluster {
               "kafka.bootstrap-servers = localhost:" + kafkaPort,
               "kafka.replication-factor = 1",
               "coordinator.data-directory = " + directory.resolve("coordinator"),
-              "coordinator.port = " + (coordinator.number() == 1 ? apiPort : FreePort.any())));
+              "coordinator.port = "
+                  + (coordinator.number() == 1 ? apiPort : FreePortFinder.any())));
     }
     for (Role agent : agents) {
       Path files = directory.resolve("regions").resolve(agent.site());
@@ -96,7 +97,7 @@ public final class SeparateRoles extends ProcessCluster {
     }
     Map<String, String> all = new HashMap<>(variables);
     if (withStandby && !role.isAgent()) {
-      int port = Unchecked.get(FreePort::any);
+      int port = Unchecked.get(FreePortFinder::any);
       metrics.put(role, URI.create("http://127.0.0.1:%d/metrics".formatted(port)));
       all.put("SEALIFT_COORDINATOR_METRICS_PORT", Integer.toString(port));
       // A second copy to a region must take as long as the first one.

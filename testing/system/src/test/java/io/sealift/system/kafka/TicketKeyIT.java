@@ -25,7 +25,7 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.runtime.schedule.MonotonicClock;
-import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TicketRefusedException;
 import io.sealift.security.ticket.TicketSigner;
 import io.sealift.security.ticket.TicketVerifier;
@@ -80,7 +80,7 @@ class TicketKeyIT {
                 new StoreAcceptanceTracker(
                     NORTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
                 new KeyDirectiveTracker(new RegionId("south")),
-                new CoordinatorTime(InstantSource.system(), InstantSource.system()),
+                new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
                 InstantSource.system()));
   }
 

@@ -7,8 +7,8 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SealedField;
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.SealedManifestField;
+import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.blocks.disk.BlockHashes;
@@ -166,7 +166,7 @@ class LargeBaseIT {
               large,
               small.wrappedKey(),
               receipts,
-              SealedField.of(
+              SealedManifestField.of(
                   new DiskHashes(large.geometry(), hashes), key, small.snapshotId(), new byte[32]),
               small.catalog());
       Files.write(file, ManifestCodec.encode(manifest, key));
@@ -194,8 +194,10 @@ class LargeBaseIT {
     byte[] zeros = new byte[plain.length];
     byte[] sealed = new byte[plain.length];
     Path path = directory.resolve("%08d-a-large.seg".formatted(segment));
-    try (SegmentSealer stream = new SegmentSealer(key, context, anyHashes(context, segment), salt);
-        SegmentSealer sealer = new SegmentSealer(key, context, anyHashes(context, segment), salt);
+    try (SegmentEncryptor stream =
+            new SegmentEncryptor(key, context, anyHashes(context, segment), salt);
+        SegmentEncryptor sealer =
+            new SegmentEncryptor(key, context, anyHashes(context, segment), salt);
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       for (int block = 0; block < context.geometry().blocksIn(segment); block++) {
         stream.seal(block, zeros, plain.length, plain);
@@ -205,11 +207,12 @@ class LargeBaseIT {
         sealer.seal(block, plain, plain.length, sealed);
         if (!Arrays.equals(sealed, zeros)) {
           file.seek(
-              SegmentSealer.headLength(context.geometry(), segment) + (long) block * plain.length);
+              SegmentEncryptor.headLength(context.geometry(), segment)
+                  + (long) block * plain.length);
           file.write(sealed);
         }
       }
-      SegmentSealer.HeadAndPadding ends = sealer.finish(new AttemptId("a-large"));
+      SegmentEncryptor.HeadAndPadding ends = sealer.finish(new AttemptId("a-large"));
       file.seek(0);
       file.write(ends.head());
       file.setLength(ends.receipt().storedBytes());

@@ -2,7 +2,7 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.system.cluster.ClusterClient;
 import java.nio.file.Files;
@@ -33,10 +33,10 @@ class OldKafkaIT {
   @ValueSource(strings = {"4.3.1", "3.9.1"})
   void itIsRefusedInOneLineBeforeAnythingIsCreated(String version, @TempDir Path work)
       throws Exception {
-    String address = "127.0.0.1:" + FreePort.any();
+    String address = "127.0.0.1:" + FreePortFinder.any();
     Files.writeString(
         work.resolve("broker.properties"),
-        SETTINGS.formatted(address, "127.0.0.1:" + FreePort.any()));
+        SETTINGS.formatted(address, "127.0.0.1:" + FreePortFinder.any()));
     Files.copy(Path.of("src/test/resources/old-kafka/pom.xml"), work.resolve("pom.xml"));
     Workplace place = new Workplace(work, Map.of("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"));
     place.run(

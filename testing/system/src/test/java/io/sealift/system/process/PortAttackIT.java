@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.system.harness.JoinedSites;
@@ -42,10 +42,10 @@ class PortAttackIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String NORTH = JoinedSites.SERVER;
 
-  private final int metrics = FreePort.any();
-  private final int block = FreePort.any();
-  private final int control = FreePort.any();
-  private final int management = FreePort.any();
+  private final int metrics = FreePortFinder.any();
+  private final int block = FreePortFinder.any();
+  private final int control = FreePortFinder.any();
+  private final int management = FreePortFinder.any();
   private final List<SealiftProcess> roles = new ArrayList<>();
   private Path work;
   private JoinedSites sites;

@@ -2,9 +2,9 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.security.authority.CertificateDirectory;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
@@ -153,8 +153,8 @@ class RoleStartIT {
     Files.writeString(
         file,
         Files.readString(file)
-            .replace("control-port = 0", "control-port = " + FreePort.any())
-            .replace("block-port = 0", "block-port = " + FreePort.any()));
+            .replace("control-port = 0", "control-port = " + FreePortFinder.any())
+            .replace("block-port = 0", "block-port = " + FreePortFinder.any()));
     sites.start(Role.agent(SHOP));
     sites.run("image", "import", "--region", SHOP, "--name", "web", disk.toString());
     assertShopServes();
@@ -163,7 +163,8 @@ class RoleStartIT {
 
   /** Gives the agent a certificate for one day. */
   private void certifyShop(Instant from) throws IOException {
-    RoleCertificate role = new RoleCertificate(sites.directory(SHOP).resolve("tls/agent"));
+    RoleCertificateFiles role =
+        new RoleCertificateFiles(sites.directory(SHOP).resolve("tls/agent"));
     Duration day = Duration.ofDays(1);
     role.write(
         new CertificateDirectory(authority(), from, day)

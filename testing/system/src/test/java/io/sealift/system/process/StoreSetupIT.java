@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
-import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.runtime.file.Directories;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
@@ -86,7 +86,7 @@ class StoreSetupIT {
                 .map(" --set %sport=0"::formatted)
                 .collect(Collectors.joining())
             + " --set coordinator.port=%d --set broker.port=%d --store "
-                .formatted(FreePort.any(), FreePort.any());
+                .formatted(FreePortFinder.any(), FreePortFinder.any());
 
     for (String command : List.of(up, init)) {
       assertRefused(withSecret("wrong").runHere(words(command + "s3://images/x")), "credentials");

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ClusterFinder;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
-import io.sealift.security.signature.RecordSignature;
+import io.sealift.security.signature.KafkaRecordSignature;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.TopicRecords;
 import java.io.IOException;
@@ -62,11 +62,12 @@ final class TestProducer implements AutoCloseable {
     var record = new ProducerRecord<>(Topics.COPY_REQUESTS, "any", value);
     record
         .headers()
-        .add(RecordSignature.ACCESS_KEY_ID, keyId.getBytes(UTF_8))
-        .add(RecordSignature.DATE, date.getBytes(UTF_8))
+        .add(KafkaRecordSignature.ACCESS_KEY_ID, keyId.getBytes(UTF_8))
+        .add(KafkaRecordSignature.DATE, date.getBytes(UTF_8))
         .add(
-            RecordSignature.SIGNATURE,
-            RecordSignature.sign(secret, Topics.COPY_REQUESTS, keyId, date, value).getBytes(UTF_8));
+            KafkaRecordSignature.SIGNATURE,
+            KafkaRecordSignature.sign(secret, Topics.COPY_REQUESTS, keyId, date, value)
+                .getBytes(UTF_8));
     long offset = producer.send(record).get().offset();
     List<JsonNode> answers = await(event -> event.at("/data/offset").asLong(-1) == offset);
     assertThat(answers).hasSize(1);

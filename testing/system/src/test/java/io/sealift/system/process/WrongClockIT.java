@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.security.authority.CertificateDirectory;
-import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.fault.WallClocks;
@@ -76,7 +76,7 @@ class WrongClockIT {
         new CertificateDirectory(
             sites.directory(SERVER).resolve("tls"), Instant.EPOCH, Duration.ofDays(1));
     for (String name : List.of("broker-1", COORDINATOR, "admin", "agent")) {
-      RoleCertificate role = old.role(name);
+      RoleCertificateFiles role = old.role(name);
       old.issue(role, TlsCertificate.commonNameOf(role.read()), role.hosts());
     }
 
@@ -172,15 +172,15 @@ class WrongClockIT {
     return sites.launch(role, wrapper.toArray(String[]::new));
   }
 
-  private RoleCertificate certificate(String role) {
-    return new RoleCertificate(sites.directory(SERVER).resolve("tls").resolve(role));
+  private RoleCertificateFiles certificate(String role) {
+    return new RoleCertificateFiles(sites.directory(SERVER).resolve("tls").resolve(role));
   }
 
   private Instant newestTimestamp(String topic) throws Exception {
     var kafka =
         new KafkaSettings(
             "localhost:" + sites.kafkaPort(),
-            RoleCertificate.clientProperties(certificate("admin").directory()));
+            RoleCertificateFiles.clientProperties(certificate("admin").directory()));
     TopicPartition partition = new TopicPartition(topic, 0);
     try (Admin admin = Admin.create(kafka.admin())) {
       return Instant.ofEpochMilli(

@@ -1,0 +1,133 @@
+package io.sealift.app.broker;
+
+import io.sealift.runtime.file.AtomicFile;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Finds free TCP ports on the loopback address, and can remember a port across restarts. */
+public final class FreePortFinder {
+  // Stay below the ephemeral port ranges of Linux, macOS and Windows. Otherwise an outgoing
+  // connection could take the chosen port before the server binds it.
+  private static final int FIRST = 20_000;
+  private static final int LAST = 32_000;
+  private static final int MAX_TRIES = 100;
+
+  private FreePortFinder() {}
+
+  /**
+   * Returns a free port below the ephemeral port range, and reserves it for a minute, even against
+   * other processes that call this method. The server must bind with {@code SO_REUSEADDR}, as Java
+   * does.
+   */
+  public static int any() throws IOException {
+    for (int tries = 1; ; tries++) {
+      int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+      try {
+        reserve(port);
+        return port;
+      } catch (BindException e) {
+        if (tries == MAX_TRIES) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Reserves the port by leaving a connection in TIME_WAIT on it. Linux then refuses binds without
+   * {@code SO_REUSEADDR}.
+   */
+  @SuppressWarnings("try") // The client only has to be open.
+  static void reserve(int port) throws IOException {
+    try (ServerSocket server = bound(port, false)) {
+      server.setReuseAddress(true);
+      try (Socket client = new Socket(server.getInetAddress(), port)) {
+        // The side that closes first keeps the connection in TIME_WAIT.
+        server.accept().close();
+      }
+    }
+  }
+
+  /** Returns a free port other than {@code chosen}, which the caller has not bound yet. */
+  public static int anyBut(int chosen) throws IOException {
+    int port = any();
+    while (port == chosen) {
+      port = any();
+    }
+    return port;
+  }
+
+  /** Returns the port if it is free, otherwise any free port. 0 means any port. */
+  public static int preferredOrAny(int port) throws IOException {
+    try (ServerSocket socket = bound(port, true)) {
+      return port == 0 ? any() : socket.getLocalPort();
+    } catch (BindException e) {
+      return any();
+    }
+  }
+
+  /**
+   * Returns the port saved in the file if it is free. Otherwise saves and returns another free
+   * port.
+   */
+  static int remembered(Path file) throws IOException {
+    String last = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    int port = preferredOrAny(parse(last));
+    if (port != parse(last)) {
+      AtomicFile.writePrivate(file, Integer.toString(port));
+    }
+    return port;
+  }
+
+  /** Parses a port number, or returns 0 if the text is not a valid port. */
+  public static int parse(String text) {
+    return text.matches("[0-9]{1,5}") && Integer.parseInt(text) < (1 << 16)
+        ? Integer.parseInt(text)
+        : 0;
+  }
+
+  /**
+   * Checks a port that the user chose.
+   *
+   * @throws IOException if the port cannot be bound
+   */
+  public static void require(int port) throws IOException {
+    try {
+      bound(port, true).close();
+    } catch (BindException e) {
+      throw new IOException(
+          "cannot listen on port %d: %s; choose another with --port"
+              .formatted(port, e.getMessage()),
+          e);
+    }
+  }
+
+  private static ServerSocket bound(int port, boolean reuse) throws IOException {
+    ServerSocket socket = new ServerSocket();
+    try {
+      socket.setReuseAddress(reuse);
+      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  /** Whether a server could listen on this port now. */
+  public static boolean isFree(int port) throws IOException {
+    try (ServerSocket socket = new ServerSocket(port)) {
+      return socket.isBound();
+    } catch (BindException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.sealift.app.doctor;
+
+import io.sealift.cli.terminal.PackageUpgradeDetector;
+import io.sealift.client.ClusterFinder;
+import io.sealift.model.ReadableTime;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.runtime.privilege.EffectiveUser;
+import io.sealift.runtime.privilege.ServiceUser;
+import io.sealift.runtime.privilege.Subprocesses;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs system programs such as systemctl and journalctl. A missing program is no error, because
+ * {@code sealift doctor} must also work on machines without systemd.
+ */
+final class SystemCommandRunner {
+  private static final int TIMEOUT_SECONDS = 10;
+  private static final int MAX_BYTES = 1 << 20;
+
+  private static final String ERROR = "sealift: ";
+
+  private SystemCommandRunner() {}
+
+  static boolean hasSystemd() {
+    return Files.isDirectory(Path.of("/run/systemd/system"));
+  }
+
+  /** Runs a command and returns its output, or an empty string if it cannot be run. */
+  static String output(String... command) {
+    try {
+      Process process =
+          EffectiveUser.asRoot(
+              () ->
+                  Subprocesses.systemTool(List.of(command))
+                      .redirectError(ProcessBuilder.Redirect.DISCARD)
+                      .start());
+      CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
+          .execute(process::destroyForcibly);
+      try (InputStream output = process.getInputStream()) {
+        return new String(output.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
+      }
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  /**
+   * Checks a systemd unit. Empty if systemd does not know the unit, or neither runs nor enables it.
+   */
+  static Optional<CheckResult> unit(String name) {
+    Map<String, String> unit =
+        ClusterFinder.read(
+            hasSystemd()
+                ? output(
+                    "systemctl",
+                    "show",
+                    "-p",
+                    "ActiveState,SubState,UnitFileState,StatusText,InvocationID",
+                    name)
+                : "");
+    if (hasSystemd() && !unit.containsKey("ActiveState")) {
+      return Optional.of(
+          CheckResult.notChecked("service", "systemd gives no answer about " + name));
+    }
+    String state = unit.getOrDefault("ActiveState", "inactive");
+    String status = unit.getOrDefault("StatusText", "");
+    if (state.equals("active") && status.startsWith(PackageUpgradeDetector.NEEDS_RESTART)) {
+      return Optional.of(
+          CheckResult.failed(
+              "service",
+              name + " " + status,
+              "when VMs on linked disks may pause, run 'systemctl restart %s', and resume them"
+                  .formatted(name)));
+    }
+    if (state.equals("active")) {
+      return Optional.of(CheckResult.ok("service", name + " runs"));
+    }
+    if ("start".equals(unit.get("SubState"))) {
+      return Optional.of(
+          CheckResult.failed(
+              "ready",
+              "%s is still starting: %s".formatted(name, unit.get("StatusText")),
+              "fix this cause; the service then continues by itself"));
+    }
+    if (state.equals("inactive")) {
+      return "enabled".equals(unit.get("UnitFileState"))
+          ? Optional.of(stopped(name))
+          : Optional.empty();
+    }
+    // Read only the log of the unit's last start, because earlier errors may be fixed by now.
+    String start = "INVOCATION_ID=" + unit.get("InvocationID");
+    String log =
+        output("journalctl", "-q", "-o", "cat", "-n", "50", start, "+", "_SYSTEMD_" + start);
+    return Optional.of(
+        CheckResult.failed(
+            "service",
+            name + " has failed: " + cause(log),
+            "fix the cause, then run: systemctl restart " + name));
+  }
+
+  /**
+   * Finds the cause of a failure in a unit's log: Sealift's last error, or else systemd's first.
+   */
+  static String cause(String log) {
+    return log.lines()
+        .filter(line -> line.startsWith(ERROR))
+        .reduce((earlier, later) -> later)
+        .map(line -> line.substring(ERROR.length()))
+        .or(
+            () ->
+                log.lines()
+                    .filter(
+                        line -> line.matches(".*: (Failed|Main process exited|.* OOM killer).*"))
+                    .findFirst())
+        .orElse("this user finds no cause in the journal");
+  }
+
+  /**
+   * Checks that a service can write the directory. The test runs in the service's mount namespace,
+   * which keeps the mounts that it had at its start.
+   */
+  static CheckResult checkAsService(String unit, Path directory, CheckResult ifWritable) {
+    if (!EffectiveUser.isSwitched() || !hasSystemd()) {
+      return ifWritable;
+    }
+    String process = output("systemctl", "show", "--value", "-p", "MainPID", unit);
+    String user = ServiceUser.NAME;
+    String answer =
+        output(
+            "nsenter",
+            "--mount",
+            "--target=" + (process.equals("0") ? "1" : process),
+            "setpriv",
+            "--reuid=" + user,
+            "--regid=" + user,
+            "--init-groups",
+            "sh",
+            "-c",
+            "test -w \"$0\" && echo writable || echo denied",
+            directory.toString());
+    return switch (answer) {
+      case "writable" -> ifWritable;
+      case "denied" ->
+          CheckResult.failed(
+              "disk",
+              "%s may not write to %s".formatted(unit, directory),
+              "give it to the user sealift, check the unit's ReadWritePaths, and restart the"
+                  + " service");
+      default ->
+          CheckResult.notChecked(
+              "disk", "whether the sandbox of %s lets it write to %s".formatted(unit, directory));
+    };
+  }
+
+  static CheckResult stopped(String unit) {
+    return CheckResult.failed("service", unit + " does not run", "systemctl enable --now " + unit);
+  }
+
+  /** Checks NTP synchronization, on a machine that cannot compare its clock with the cluster's. */
+  static CheckResult clock() {
+    return hasSystemd()
+            && output("timedatectl", "show", "--value", "-p", "NTPSynchronized").equals("yes")
+        ? CheckResult.ok("clock", "follows a time server")
+        : CheckResult.notChecked(
+            "clock",
+            "neither a time server nor another machine confirms "
+                + ReadableTime.utc(Instant.now()));
+  }
+}

@@ -1,0 +1,26 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.layout.BackedUpSiteFiles;
+import io.sealift.app.restore.part.BackupPartRestorer;
+import io.sealift.app.restore.part.RestoreContext;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Restores a coordinator's certificate authority, if no {@link SettingsRestorer} covers its
+ * directory.
+ */
+record CertificateAuthorityRestorer(Path directory) implements BackupPartRestorer {
+  @Override
+  public String name() {
+    return BackedUpSiteFiles.AUTHORITY;
+  }
+
+  @Override
+  public void restore(RestoreContext run) throws IOException {
+    // If the backup has no separate section for the authority, it is in the settings section.
+    String part = run.chosen().has(name()) ? name() : BackedUpSiteFiles.SETTINGS;
+    run.report()
+        .restoredFiles(name(), new CertificateRestorer(directory).restore(part, run), directory);
+  }
+}

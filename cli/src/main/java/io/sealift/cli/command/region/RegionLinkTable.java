@@ -1,0 +1,68 @@
+package io.sealift.cli.command.region;
+
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.protocol.api.LinkJson;
+import io.sealift.protocol.api.OpenEnum;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Prints the links between regions. */
+public final class RegionLinkTable {
+  private static final int FEW = 12;
+
+  private RegionLinkTable() {}
+
+  /**
+   * Prints a table with a row for each link. Failed links with the same source region and state are
+   * merged into one row, and so are unused links if the table is long.
+   */
+  public static void print(List<LinkJson> links, CommandOutput printout) {
+    Map<List<Object>, List<LinkJson>> groups = new LinkedHashMap<>();
+    for (LinkJson link : links) {
+      boolean shares =
+          link.problem().isPresent() || (links.size() > FEW && link.bytesPerSecond().isEmpty());
+      groups
+          .computeIfAbsent(
+              List.of(link.source(), shares ? state(link) : link.target()),
+              key -> new ArrayList<>())
+          .add(link);
+    }
+    if (!groups.isEmpty()) {
+      printout.line("");
+      printout.table(
+          List.of("COPIES FROM", "TO", "ROUND TRIP", "LAST RATE", "LINK"),
+          groups.values().stream().map(RegionLinkTable::row).toList());
+    }
+  }
+
+  private static List<String> row(List<LinkJson> group) {
+    LinkJson link =
+        Collections.max(group, Comparator.comparingLong(each -> each.roundTripMicros().orElse(0L)));
+    String roundTrip = group.size() > 1 ? "up to %.1f ms" : "%.1f ms";
+    return List.of(
+        link.source().value(),
+        group.size() > 3
+            ? group.size() + " regions"
+            : group.stream().map(each -> each.target().value()).collect(Collectors.joining(",")),
+        link.roundTripMicros()
+            .map(micros -> String.format(Locale.ROOT, roundTrip, micros / 1000.0))
+            .orElse("-"),
+        link.bytesPerSecond().map(QuantityFormat::perSecond).orElse("-"),
+        state(link));
+  }
+
+  private static String state(LinkJson link) {
+    if (link.problem().isPresent()) {
+      return "closed: %s (%s)"
+          .formatted(link.address().map(OpenEnum::text).orElse(""), link.problem().get());
+    }
+    return link.roundTripMicros().isPresent() ? "open" : "not probed yet";
+  }
+}

@@ -1,0 +1,71 @@
+package io.sealift.client;
+
+import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.security.tls.ClusterSocketFactory;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.ServerCertificateProbe;
+import io.sealift.security.tls.TlsErrorClassifier;
+import java.io.IOException;
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * A coordinator that was authenticated by certificate pinning: the client knew only its CA's
+ * fingerprint. The system's trust store is not used.
+ *
+ * @param server an anonymous client for the coordinator
+ * @param authorities all CA certificates that the cluster trusts, as in its {@code ca.pem}
+ */
+public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> authorities) {
+  /**
+   * Fetches the server's CA certificate, checks it against the pinned fingerprint, and uses it to
+   * authenticate the server. Sends no secret.
+   *
+   * @param isPinned recognizes the authority by its fingerprint
+   * @return empty if the server belongs to another cluster
+   * @throws CommandFailure if a machine in between answers in place of the coordinator
+   */
+  public static Optional<PinnedCoordinatorEndpoint> at(
+      URI url, Predicate<X509Certificate> isPinned, Map<String, String> environment)
+      throws IOException, InterruptedException, CommandFailure {
+    SSLSocketFactory unchecked =
+        ServerCertificateProbe.trustingAll(Optional.empty()).getSocketFactory();
+    List<X509Certificate> pinned =
+        authoritiesOf(client(url, unchecked, environment)).stream().filter(isPinned).toList();
+    if (pinned.isEmpty()) {
+      return Optional.empty();
+    }
+    ApiClient server = client(url, new ClusterSocketFactory(pinned), environment);
+    try {
+      // Fetch the CA certificates again over verified TLS. They are public, so only this handshake
+      // authenticates the server.
+      return Optional.of(new PinnedCoordinatorEndpoint(server, authoritiesOf(server)));
+    } catch (IOException e) {
+      if (TlsErrorClassifier.isUntrusted(e.getCause())) {
+        throw CommandFailure.refused(
+            "%s answers for the cluster with a certificate of another authority, so no secret was sent: a proxy or firewall ends TLS; use the coordinator's own address and port, or let TLS pass unchanged"
+                .formatted(url),
+            e);
+      }
+      throw e;
+    }
+  }
+
+  private static ApiClient client(
+      URI url, SSLSocketFactory trust, Map<String, String> environment) {
+    return ApiClient.anonymous(url, Optional.of(trust), Duration.ZERO).withProxyOf(environment);
+  }
+
+  private static List<X509Certificate> authoritiesOf(ApiClient server)
+      throws IOException, InterruptedException {
+    return Pem.certificates(
+        server.endpoint().toString(), server.call(SiteApi.GET_AUTHORITY).certificates());
+  }
+}

@@ -1,0 +1,109 @@
+package io.sealift.client;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Signals to other processes that a trial cluster is starting or listening. The signal is a lock on
+ * one byte of a file, so the kernel ends it when the process ends. Safe for use by many threads.
+ */
+public final class TrialClusterStartupLock implements Closeable {
+  /**
+   * Maps each file locked by this process to the offset of the locked byte. These files must not be
+   * reopened, because closing any channel to a file releases its POSIX locks.
+   */
+  private static final Map<Path, Long> OWN = new HashMap<>();
+
+  private final Path file;
+  private final long position;
+  private @Nullable FileChannel channel;
+  private @Nullable Path locked;
+
+  private TrialClusterStartupLock(Path file, long position) {
+    this.file = file;
+    this.position = position;
+  }
+
+  /** Returns the lock that a local cluster holds while it starts, so that commands wait for it. */
+  public static TrialClusterStartupLock starting(Path directory) {
+    return new TrialClusterStartupLock(directory.resolve("start.lock"), 0);
+  }
+
+  /**
+   * Returns the lock that a local cluster holds while it listens on this port. While the lock is
+   * free, another local user could be listening there.
+   */
+  public static TrialClusterStartupLock listening(Path directory, int port) {
+    return new TrialClusterStartupLock(directory.resolve("port.lock"), port);
+  }
+
+  /**
+   * Takes the file lock until {@link #close}. A failure is only logged, so the cluster still runs.
+   */
+  public TrialClusterStartupLock set() {
+    synchronized (OWN) {
+      try {
+        channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock unused = channel.lock(position, 1, false);
+        locked = file.toRealPath();
+        OWN.put(locked, position);
+      } catch (IOException e) {
+        // No static logger: commands that only test the lock must not wait for logging to
+        // initialize.
+        LoggerFactory.getLogger(TrialClusterStartupLock.class)
+            .atWarn()
+            .setCause(e)
+            .log("cannot lock a file");
+      }
+    }
+    return this;
+  }
+
+  /** Whether the lock file exists, which means that a cluster has used it at some time. */
+  public boolean isInUse() {
+    return Files.isRegularFile(file);
+  }
+
+  /** Whether any process holds the file lock now. False if the file cannot be read. */
+  public boolean isSet() {
+    if (!isInUse()) {
+      return false;
+    }
+    synchronized (OWN) {
+      try {
+        @Nullable Long own = OWN.get(file.toRealPath());
+        return own != null ? own == position : isLockedByAnotherProcess();
+      } catch (IOException e) {
+        return false;
+      }
+    }
+  }
+
+  private boolean isLockedByAnotherProcess() throws IOException {
+    try (FileChannel probe = FileChannel.open(file)) {
+      return probe.tryLock(position, 1, true) == null;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    synchronized (OWN) {
+      if (locked != null) {
+        OWN.remove(locked, position);
+        locked = null;
+      }
+      if (channel != null) {
+        channel.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.sealift.client.follow;
+
+import io.sealift.client.ApiJson;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.view.DecisionSequenceNumber;
+import io.sealift.security.signature.Hashes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The settings of one {@code image follow} subscription: which image a host tracks in which region,
+ * and where its template goes.
+ *
+ * @param image as {@code web} or {@code ACCOUNT/web}
+ * @param name the name on the platform: letters, digits, dots and hyphens
+ * @param kind {@code proxmox}, {@code incus}, {@code glance}, {@code registry} or {@code run}
+ * @param place the storage, the repository or the program; empty for the other kinds
+ * @param keep how many templates stay, the current one included; at least 1
+ * @param settings the platform options to set on each new template
+ * @param bus the disk bus of new templates; the default depends on the guest system
+ * @param reserveBytes the space that stays free in the cache and on the platform; see {@link
+ *     SpaceCheck} for the default
+ * @param trust the absolute path of a file of trusted public keys. Each version must be signed by
+ *     one of them. The file is read again for each update
+ */
+public record ImageFollowConfig(
+    String image,
+    RegionId region,
+    String name,
+    String kind,
+    String place,
+    int keep,
+    Map<String, String> settings,
+    Optional<DiskBus> bus,
+    Optional<Long> reserveBytes,
+    Optional<String> trust) {
+
+  /**
+   * The value of {@link #kind} that hands each new version to the user's own program ({@code
+   * --run}).
+   */
+  public static final String RUN = "run";
+
+  /**
+   * Returns this subscription's id on its host: the template name and the platform kind, such as
+   * {@code web-incus}.
+   */
+  public String id() {
+    return name + "-" + kind;
+  }
+
+  /**
+   * Returns the platform with its storage, repository or program, such as {@code
+   * proxmox:local-lvm}.
+   */
+  public String destination() {
+    return place.isEmpty() ? kind : kind + ":" + place;
+  }
+
+  /**
+   * Creates the adapter for the configured virtualization platform, without running any external
+   * program.
+   *
+   * @throws CommandFailure with {@code USAGE} if the destination is malformed, or does not support
+   *     {@code --bus}
+   */
+  public VmTemplatePlatform platform(HostCommandRunner programs, UserMessages notes)
+      throws CommandFailure {
+    if (bus.isPresent() && !List.of("proxmox", "glance").contains(kind)) {
+      throw CommandFailure.usage(
+          "--bus: only for proxmox and glance; elsewhere, each VM chooses its bus");
+    }
+    if (kind.equals(RUN)) {
+      return new HookScriptPlatform(this, programs);
+    } else if (destination().matches("proxmox:[A-Za-z][\\w.-]*")) {
+      return new ProxmoxPlatform(
+          this, programs, new ProxmoxConfigReader(ProxmoxConfigReader.USUAL), notes);
+    } else if (destination().equals("incus")) {
+      return new IncusPlatform(this, programs);
+    } else if (destination().equals("glance")) {
+      return new GlancePlatform(this, programs);
+    } else if (destination().matches("registry:[\\w.-]+(:[0-9]+)?(/[a-z0-9._-]+)+")) {
+      return new OciRegistryPlatform(this, programs);
+    }
+    throw CommandFailure.usage(
+        "--into: must be proxmox:STORAGE, incus, glance, or registry:HOST/PATH without a tag");
+  }
+
+  TemplateOwnershipTag mark(int version, Build build, DecisionSequenceNumber seen) {
+    String content =
+        ApiJson.line(
+            List.of(
+                build.normalized(),
+                place,
+                new TreeMap<>(settings),
+                bus.map(DiskBus::word).orElse("")));
+    String hash = Hashes.sha256Hex(content.getBytes(StandardCharsets.UTF_8));
+    return new TemplateOwnershipTag(image, version, name, hash.substring(0, 16), seen);
+  }
+
+  /**
+   * Returns a template's ownership tag if this subscription created the template, and otherwise
+   * empty.
+   *
+   * @param found the tag on the template, if any
+   * @param object describes the template in error messages
+   * @param hasName whether that template uses this subscription's template name
+   * @throws CommandFailure if the template uses the name but was not created by this subscription
+   */
+  Optional<TemplateOwnershipTag> own(
+      Optional<TemplateOwnershipTag> found, boolean hasName, String object) throws CommandFailure {
+    Optional<TemplateOwnershipTag> own = found.filter(this::hasMade);
+    if (hasName && own.isEmpty()) {
+      throw CommandFailure.refused(
+          "%s exists, and Sealift has not created it from %s; rename it, or %s"
+              .formatted(
+                  object,
+                  image,
+                  kind.equals("registry") ? "name another repository" : "choose a name with --as"));
+    }
+    return own;
+  }
+
+  boolean hasMade(TemplateOwnershipTag mark) {
+    return mark.image().equals(image) && mark.name().equals(name);
+  }
+}

@@ -1,0 +1,85 @@
+package io.sealift.client.follow;
+
+import io.sealift.protocol.view.DecisionSequenceNumber;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * An ownership tag: text on a platform's template that records that Sealift created it, and from
+ * which version. Clones inherit the text of their template, so the text also names something that a
+ * clone does not inherit, such as a UUID.
+ *
+ * @param image the image name as the user typed it, without a version
+ * @param name the name on the platform
+ * @param content a hash of the build, the destination and the settings
+ * @param seen the newest coordinator decision about the image when the template was created; it
+ *     protects against rollback even if the host loses its state file
+ */
+public record TemplateOwnershipTag(
+    String image, int version, String name, String content, DecisionSequenceNumber seen) {
+  private static final Pattern TEXT =
+      Pattern.compile(
+          "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
+              + " seen ([0-9]{1,18})-([0-9]{1,18})");
+
+  /**
+   * Finds and parses the ownership tag in {@code text} that names the platform id {@code object}.
+   * Ignores other tags, such as one that a clone inherited from its template.
+   */
+  static Optional<TemplateOwnershipTag> in(String text, String object) {
+    return TEXT.matcher(text)
+        .results()
+        .filter(parts -> parts.group(5).equals(object))
+        .map(
+            it ->
+                new TemplateOwnershipTag(
+                    it.group(1),
+                    Integer.parseInt(it.group(2)),
+                    it.group(3),
+                    it.group(4),
+                    new DecisionSequenceNumber(
+                        Long.parseLong(it.group(6)), Long.parseLong(it.group(7)))))
+        .findFirst();
+  }
+
+  String text(String object) {
+    return "sealift %s as %s content %s object %s seen %s-%s"
+        .formatted(source(), name, content, object, seen.journal(), seen.sequence());
+  }
+
+  /**
+   * Checks that this tag can be parsed after it is written. Otherwise, {@code image follow} would
+   * not recognize its own template, and would add a duplicate on every run.
+   */
+  void requireReadable() throws IOException {
+    if (!in(text("object"), "object").equals(Optional.of(this))) {
+      throw new IOException(
+          "the cluster offers %s with an impossible number or time; tell your administrator, because the head office may be compromised"
+              .formatted(source()));
+    }
+  }
+
+  /**
+   * Whether both tags name the same image version, template name and content hash. Ignores {@link
+   * #seen}.
+   */
+  boolean isSameAs(TemplateOwnershipTag other) {
+    return source().equals(other.source())
+        && name.equals(other.name)
+        && content.equals(other.content);
+  }
+
+  /** Returns the image's name and version, such as {@code web:7}. */
+  String source() {
+    return image + ":" + version;
+  }
+
+  /**
+   * Names a template that is not the current one, as {@code web.v7}. The form {@code web-7} would
+   * clash with typical VM names.
+   */
+  String numberedName() {
+    return name + ".v" + version;
+  }
+}

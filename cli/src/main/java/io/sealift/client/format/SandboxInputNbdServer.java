@@ -1,0 +1,73 @@
+package io.sealift.client.format;
+
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.client.nbd.SingleClientNbdServer;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/**
+ * Lets an untrusted program read a file or device over NBD, on a private socket. The program can
+ * connect once. The last sector is padded with zeros. Thread-safe.
+ */
+final class SandboxInputNbdServer implements AutoCloseable {
+  private static final int SECTOR_BYTES = 512;
+
+  private final FileChannel file;
+  private final SingleClientNbdServer server;
+
+  private SandboxInputNbdServer(FileChannel file) throws IOException {
+    this.file = file;
+    this.server = new SingleClientNbdServer(new SectorPaddedFile(file, file.size()));
+  }
+
+  /** Opens the file and waits for the client in the background. */
+  static SandboxInputNbdServer start(Path input) throws IOException {
+    FileChannel file = FileChannel.open(input);
+    try {
+      return new SandboxInputNbdServer(file);
+    } catch (IOException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  Path socket() {
+    return server.socket();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (file) {
+      server.close();
+    }
+  }
+
+  private record SectorPaddedFile(FileChannel file, long fileBytes) implements FileDisk.SparseFile {
+    @Override
+    public long sizeBytes() {
+      return fileBytes + Math.floorMod(-fileBytes, SECTOR_BYTES);
+    }
+
+    @Override
+    public void read(long position, byte[] into, int offset, int length) throws FailureException {
+      int held = (int) Math.max(0, Math.min(length, fileBytes - position));
+      ByteBuffer target = ByteBuffer.wrap(into, offset, held);
+      try {
+        while (target.hasRemaining()) {
+          if (file.read(target, position + held - target.remaining()) < 0) {
+            throw new EOFException("the file became shorter");
+          }
+        }
+      } catch (IOException e) {
+        throw new FailureException(FailureCode.FILE_REFUSED, "cannot read the input", e);
+      }
+      Arrays.fill(into, offset + held, offset + length, (byte) 0);
+    }
+  }
+}

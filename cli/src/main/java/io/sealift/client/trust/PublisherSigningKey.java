@@ -1,0 +1,176 @@
+package io.sealift.client.trust;
+
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.Subprocesses;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
+import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.publisher.PublisherStatement;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A publisher's SSH signing key. Sealift never holds the private key: {@code ssh-keygen} reads it,
+ * and prompts for the passphrase or uses {@code ssh-agent}. Not thread-safe.
+ */
+public final class PublisherSigningKey {
+  private static final Pattern LISTED = Pattern.compile("(\\d+) (SHA256:\\S+) .*\\((\\S+)\\)");
+  private static final int LEAST_RSA_BITS = 2048;
+
+  private final Path file;
+  private final Map<String, String> environment;
+  private String fingerprint = "";
+
+  private PublisherSigningKey(Path file, Map<String, String> environment) {
+    this.file = file;
+    this.environment = environment;
+  }
+
+  /**
+   * Checks that the file is a usable SSH key, so that a bad key fails before a long import. Asks
+   * for no passphrase.
+   *
+   * @param file the private key, or the public one if {@code ssh-agent} holds the private key
+   * @throws CommandFailure with {@code USAGE} for a missing, weak or unsupported key, or {@code
+   *     REFUSED} if {@code ssh-keygen} is missing or fails
+   */
+  public static PublisherSigningKey open(Path file, Map<String, String> environment)
+      throws IOException, InterruptedException, CommandFailure {
+    if (!Files.isRegularFile(file)) {
+      throw CommandFailure.usage(
+          "--sign: %s: %s; name an SSH key, or create one with: ssh-keygen -t ed25519"
+              .formatted(file, Directories.whyNoFile(file)));
+    }
+    PublisherSigningKey key = new PublisherSigningKey(file, environment);
+    Matcher listed = LISTED.matcher(key.keygen(new byte[0], "-l", "-E", "sha256").strip());
+    if (!listed.matches()) {
+      throw CommandFailure.usage("--sign: %s must have exactly one SSH key".formatted(file));
+    }
+    boolean isUsable =
+        listed.group(3).matches("ED25519|ECDSA")
+            || (listed.group(3).equals("RSA")
+                && Integer.parseInt(listed.group(1)) >= LEAST_RSA_BITS);
+    if (!isUsable) {
+      throw CommandFailure.usage(
+          "--sign: %s is an %s key of %s bits; use Ed25519, ECDSA, or RSA with at least %d bits"
+              .formatted(file, listed.group(3), listed.group(1), LEAST_RSA_BITS));
+    }
+    key.fingerprint = listed.group(2);
+    return key;
+  }
+
+  /** Returns the key's SHA-256 fingerprint, as {@code ssh-keygen -l} prints it. */
+  public String fingerprint() {
+    return fingerprint;
+  }
+
+  /**
+   * Signs a version's name, number, digest and boot facts. The caller must have computed the digest
+   * from the publisher's own disks.
+   *
+   * @throws CommandFailure with {@code REFUSED} if {@code ssh-keygen} fails, or {@code FAILED} if
+   *     its signature does not verify
+   */
+  public PublisherSignature sign(PublisherStatement statement)
+      throws IOException, InterruptedException, CommandFailure {
+    String armored =
+        keygen(
+            PublisherSignature.message(statement),
+            "-q",
+            "-Y",
+            "sign",
+            "-n",
+            PublisherSignature.NAMESPACE);
+    return PublisherSignature.ifValid(statement, armored)
+        .orElseThrow(
+            () ->
+                CommandFailure.failed(
+                    "--sign: ssh-keygen has made no signature that Sealift can check"));
+  }
+
+  /**
+   * Runs {@code ssh-keygen} on the key, and returns its output. All data fits into the pipe
+   * buffers, so it cannot deadlock.
+   */
+  private String keygen(byte[] input, String... options)
+      throws IOException, InterruptedException, CommandFailure {
+    try (SymlinkSafeFile key = SymlinkSafeFile.of(file)) {
+      List<String> command =
+          new ArrayList<>(List.of("ssh-keygen", "-f", key.path().toAbsolutePath().toString()));
+      command.addAll(List.of(options));
+      return run(command, input);
+    }
+  }
+
+  private String run(List<String> command, byte[] input)
+      throws IOException, InterruptedException, CommandFailure {
+    Process process;
+    try {
+      // Hide secret environment variables, unless an SSH_ASKPASS program may need one for the
+      // passphrase. Sealift's own secrets are always hidden.
+      process =
+          Subprocesses.builder(
+                  command,
+                  environment,
+                  name ->
+                      !Subprocesses.isSecret(name)
+                          || (environment.containsKey("SSH_ASKPASS")
+                              && !name.startsWith("SEALIFT_")))
+              .start();
+    } catch (IOException e) {
+      throw CommandFailure.refused(
+          "--sign: needs ssh-keygen; install the package openssh-client", e);
+    }
+    try {
+      write(process, input);
+      if (process.waitFor() != 0) {
+        throw failure(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
+      }
+      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private static void write(Process process, byte[] input) {
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(input);
+    } catch (IOException e) {
+      // Ignore the broken pipe: ssh-keygen has exited, and the caller reports its error message.
+    }
+  }
+
+  private CommandFailure failure(String errors) {
+    String last =
+        errors
+            .lines()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty())
+            .reduce((earlier, later) -> later)
+            .orElse("ssh-keygen has failed");
+    String reason;
+    if (errors.contains("passphrase")) {
+      reason =
+          "the passphrase is wrong, or there is no terminal to ask for it; without one, add the key"
+              + " to ssh-agent";
+    } else if (errors.contains("bad permissions")) {
+      reason = "other users can read it; run: chmod 600 " + ShellQuoting.quoted(file.toString());
+    } else if (file.toString().endsWith(".pub") && !fingerprint.isEmpty()) {
+      reason =
+          "ssh-agent does not have its private key; add it with ssh-add, or name the private key";
+    } else {
+      reason = TextSanitizer.of(last);
+    }
+    return CommandFailure.refused("--sign: cannot sign with %s: %s".formatted(file, reason));
+  }
+}

@@ -1,0 +1,118 @@
+package io.sealift.net.dial;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Chooses a proxy as {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY} say. A variable
+ * in lower case wins. Connections to this machine never use a proxy. Safe for use by many threads.
+ */
+public final class ProxySettings {
+  /** A configuration without proxies, so that all connections are direct. */
+  public static final ProxySettings NONE = new ProxySettings(Map.of());
+
+  /** The error message for HTTP status 407 (Proxy Authentication Required). */
+  public static final String REFUSED =
+      "the proxy refuses access; check the user and password in HTTPS_PROXY or HTTP_PROXY";
+
+  private static final String IP_ADDRESS =
+      "[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*";
+
+  private final Map<String, String> environment;
+
+  /**
+   * Reads the proxy variables from this environment. A malformed value causes an error only when it
+   * is used.
+   */
+  public ProxySettings(Map<String, String> environment) {
+    this.environment = Map.copyOf(environment);
+  }
+
+  /**
+   * For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection.
+   *
+   * @throws IOException if the proxy variable is malformed
+   */
+  public String route(URI target) throws IOException {
+    return proxyFor(target).map(proxy -> " through the proxy " + proxy).orElse("");
+  }
+
+  /**
+   * Returns the proxy for this URL, if it needs one.
+   *
+   * @throws IOException if the proxy's environment variable is malformed; the message does not
+   *     repeat its value
+   */
+  public Optional<HttpProxy> proxyFor(URI target) throws IOException {
+    String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
+    String value = variable(name);
+    if (value.isEmpty() || isExempt(target)) {
+      return Optional.empty();
+    }
+    try {
+      URI proxy = new URI(value.contains("://") ? value : "http://" + value);
+      if ("http".equalsIgnoreCase(proxy.getScheme())
+          && proxy.getHost() != null
+          && proxy.getPort() < 1 << 16) {
+        return Optional.of(HttpProxy.of(proxy));
+      }
+    } catch (URISyntaxException | IllegalArgumentException e) {
+      // Drop the exception, because its message contains the proxy's password.
+    }
+    throw new IOException(
+        "%s: must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT; correct it, or add %s to NO_PROXY"
+            .formatted(name, target.getHost()));
+  }
+
+  private String variable(String name) {
+    String lower = environment.getOrDefault(name.toLowerCase(Locale.ROOT), "");
+    return (lower.isBlank() ? environment.getOrDefault(name, "") : lower).strip();
+  }
+
+  private boolean isExempt(URI target) {
+    String host = target.getHost().toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
+    return Pattern.compile("[,\\s]+")
+        .splitAsStream(
+            "localhost,127.0.0.0/8,::1,0.0.0.0," + variable("NO_PROXY").toLowerCase(Locale.ROOT))
+        .map(
+            entry ->
+                entry.matches("([^:]*|\\[.*]):" + Urls.port(target))
+                    ? entry.substring(0, entry.lastIndexOf(':'))
+                    : entry)
+        .map(entry -> entry.replaceAll("^\\*?\\.|[\\[\\]]", ""))
+        .anyMatch(
+            entry ->
+                entry.equals("*")
+                    || (host.matches(IP_ADDRESS)
+                        ? isInNetwork(host, entry)
+                        : ("." + host).endsWith("." + entry)));
+  }
+
+  /**
+   * Whether the host's address is in the network, which is an IP address or a CIDR range such as
+   * {@code 10.0.0.0/8}. No name is looked up.
+   */
+  private static boolean isInNetwork(String host, String network) {
+    String[] parts = network.split("/", 2);
+    if (!parts[0].matches(IP_ADDRESS) || (parts.length > 1 && !parts[1].matches("[0-9]{1,3}"))) {
+      return false;
+    }
+    try {
+      byte[] own = InetAddress.getByName(host).getAddress();
+      byte[] other = InetAddress.getByName(parts[0]).getAddress();
+      int freeBits = parts.length > 1 ? own.length * Byte.SIZE - Integer.parseInt(parts[1]) : 0;
+      return own.length == other.length
+          && new BigInteger(1, own).xor(new BigInteger(1, other)).bitLength() <= freeBits;
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.sealift.net.kafka;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A Kafka client that is replaced when the {@link ClockJumpDetector} sees the clock step back.
+ * Unfinished work of the old client fails at once. Safe for use by many threads.
+ */
+public final class ClockJumpSafeKafkaClient<C> {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClockJumpSafeKafkaClient.class);
+
+  private final Supplier<C> maker;
+  private final BiConsumer<C, Duration> closer;
+  private final ClockJumpDetector wall;
+  private final Runnable alarm = this::discard;
+  private @Nullable C client;
+
+  ClockJumpSafeKafkaClient(
+      Supplier<C> maker, BiConsumer<C, Duration> closer, ClockJumpDetector wall) {
+    this.maker = maker;
+    this.closer = closer;
+    this.wall = wall;
+    wall.addListener(alarm);
+  }
+
+  /** A producer with these properties, which must not be transactional. */
+  public static <V extends @Nullable Object>
+      ClockJumpSafeKafkaClient<KafkaProducer<String, V>> producer(Map<String, Object> properties) {
+    ClockJumpSafeKafkaClient<KafkaProducer<String, V>> producer = lazyProducer(properties);
+    var unused = producer.get();
+    return producer;
+  }
+
+  /**
+   * Returns a non-transactional producer that is created at its first use, so the brokers' names
+   * need not resolve before then.
+   */
+  public static <V extends @Nullable Object>
+      ClockJumpSafeKafkaClient<KafkaProducer<String, V>> lazyProducer(
+          Map<String, Object> properties) {
+    return new ClockJumpSafeKafkaClient<>(
+        () -> new KafkaProducer<>(properties), KafkaProducer::close, ClockJumpDetector.SYSTEM);
+  }
+
+  public static ClockJumpSafeKafkaClient<Admin> admin(Map<String, Object> properties) {
+    return new ClockJumpSafeKafkaClient<>(
+        () -> Admin.create(properties), Admin::close, ClockJumpDetector.SYSTEM);
+  }
+
+  /**
+   * Returns the current client. Call this again before each use.
+   *
+   * @throws KafkaException if a new client is needed, but no broker's host name resolves
+   */
+  public synchronized C get() {
+    C current = client;
+    if (current == null) {
+      current = maker.get();
+      client = current;
+    }
+    return current;
+  }
+
+  private synchronized void discard() {
+    if (client != null) {
+      C old = client;
+      client = null;
+      try {
+        closer.accept(old, Duration.ZERO);
+      } catch (KafkaException e) {
+        LOGGER.atDebug().addKeyValue("reason", e.toString()).log("old client not closed");
+      }
+    }
+  }
+
+  /** Closes the client. It may take up to {@code timeout} to finish its work. */
+  public synchronized void close(Duration timeout) {
+    wall.removeListener(alarm);
+    if (client != null) {
+      closer.accept(client, timeout);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.sealift.net.kafka;
+
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.WakeupException;
+
+/**
+ * Wakes a Kafka consumer when the {@link ClockJumpDetector} sees the clock step back, because its
+ * poll would last as long as the step. Each consumer needs a separate guard.
+ */
+public final class ConsumerClockJumpGuard implements AutoCloseable {
+  private final ClockJumpDetector wall;
+  private final Runnable wakeup;
+  private final int stepsBefore;
+
+  /**
+   * Creates the guard of a consumer that was just created.
+   *
+   * @param wakeup ends the consumer's current or next call with a {@link WakeupException}
+   */
+  public ConsumerClockJumpGuard(Runnable wakeup) {
+    this(wakeup, ClockJumpDetector.SYSTEM);
+  }
+
+  ConsumerClockJumpGuard(Runnable wakeup, ClockJumpDetector wall) {
+    this.wall = wall;
+    this.wakeup = wakeup;
+    this.stepsBefore = wall.stepsBack();
+    wall.addListener(wakeup);
+  }
+
+  /**
+   * Runs a poll of the consumer.
+   *
+   * @throws KafkaException if the wall clock went back, before or during the poll
+   */
+  public <R> R poll(Supplier<R> poll) {
+    try {
+      requireSteady();
+      return poll.get();
+    } catch (WakeupException e) {
+      requireSteady();
+      throw e;
+    }
+  }
+
+  private void requireSteady() {
+    if (wall.stepsBack() != stepsBefore) {
+      throw new KafkaException("the wall clock went back: a new client is needed");
+    }
+  }
+
+  @Override
+  public void close() {
+    wall.removeListener(wakeup);
+  }
+}

@@ -1,0 +1,38 @@
+package io.sealift.runtime.file;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * The path of a file that a program keeps next to a user's file while it works on it. File systems
+ * allow names of 255 bytes, so a long name is replaced by its beginning and its hash.
+ */
+public final class SidecarPath {
+  private static final int MAX_NAME_BYTES = 255;
+
+  /**
+   * The bytes of a file name that are reserved for further suffixes, such as that of a temporary
+   * file.
+   */
+  private static final int RESERVE_BYTES = 15;
+
+  private static final int MAX_BYTES_OF_CHARACTER = 3;
+
+  private SidecarPath() {}
+
+  public static Path of(Path file, String suffix) {
+    String name = String.valueOf(file.getFileName());
+    if (bytes(name + suffix) <= MAX_NAME_BYTES - RESERVE_BYTES) {
+      return file.resolveSibling(name + suffix);
+    }
+    String end = "~%08x%s".formatted(name.hashCode(), suffix);
+    int kept = (MAX_NAME_BYTES - RESERVE_BYTES - bytes(end)) / MAX_BYTES_OF_CHARACTER;
+    // Do not split a surrogate pair.
+    int length = Character.isHighSurrogate(name.charAt(kept - 1)) ? kept - 1 : kept;
+    return file.resolveSibling(name.substring(0, length) + end);
+  }
+
+  private static int bytes(String name) {
+    return name.getBytes(StandardCharsets.UTF_8).length;
+  }
+}

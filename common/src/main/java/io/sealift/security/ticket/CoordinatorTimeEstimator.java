@@ -1,0 +1,120 @@
+package io.sealift.security.ticket;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The coordinators' time, for an agent with a clock that may be wrong. Safe for use by many
+ * threads.
+ */
+public final class CoordinatorTimeEstimator {
+  private final InstantSource wallClock;
+  private final InstantSource steady;
+  private volatile Optional<Duration> ahead = Optional.empty();
+  private Instant heardAt;
+  private volatile boolean isLive;
+
+  /**
+   * The coordinator's clock reading minus the cluster's confirmed time, as of the last
+   * announcement. They differ after a clock jump, which the confirmed time follows only with a
+   * delay.
+   */
+  private Duration unconfirmed = Duration.ZERO;
+
+  /**
+   * Creates an estimator that has not heard from a coordinator yet.
+   *
+   * @param wallClock this machine's clock
+   * @param steady a clock that does not jump
+   */
+  public CoordinatorTimeEstimator(InstantSource wallClock, InstantSource steady) {
+    this.wallClock = wallClock;
+    this.steady = steady;
+    this.heardAt = wallClock.instant();
+  }
+
+  /**
+   * The saved estimate of the coordinators' time, from which a restarted agent continues.
+   *
+   * @param heardAt the time of the last announcement
+   * @param now {@code heardAt} plus the agent's running time since that announcement
+   */
+  public record Estimate(Instant heardAt, Instant now) {}
+
+  /**
+   * Updates the estimate from a coordinator's announcement that has just arrived.
+   *
+   * @param at the coordinator's clock reading
+   * @param confirmed a time that has certainly been reached, even if the coordinator's clock has
+   *     jumped ahead
+   */
+  public synchronized void recordAnnouncement(Instant at, Instant confirmed) {
+    unconfirmed = Duration.between(confirmed, at);
+    heardAt = at;
+    ahead = Optional.of(Duration.between(steady.instant(), at));
+    isLive = true;
+  }
+
+  /**
+   * Resumes from a time estimate that was saved or announced before this agent started. Never moves
+   * the current estimate back, and does nothing once a live announcement has arrived.
+   */
+  public synchronized void resume(Estimate past) {
+    if (isLive) {
+      return;
+    }
+    if (ahead.isEmpty() || past.heardAt().isAfter(heardAt)) {
+      heardAt = past.heardAt();
+    }
+    if (ahead.isEmpty() || past.now().isAfter(now())) {
+      ahead = Optional.of(Duration.between(steady.instant(), past.now()));
+    }
+  }
+
+  public synchronized Estimate estimate() {
+    return new Estimate(heardAt, now());
+  }
+
+  /** Returns the time since the last announcement. Empty if there was none since the start. */
+  public synchronized Optional<Duration> silence() {
+    return isLive ? Optional.of(Duration.between(heardAt, now())) : Optional.empty();
+  }
+
+  /**
+   * Returns the coordinators' estimated time, or this machine's time if there is no estimate yet.
+   */
+  public Instant now() {
+    return ahead.map(more -> steady.instant().plus(more)).orElseGet(wallClock::instant);
+  }
+
+  /**
+   * Returns how far this machine's clock is ahead of the coordinators' time. Empty until a
+   * coordinator has announced its time.
+   */
+  public Optional<Duration> clockOffset() {
+    return isLive ? Optional.of(Duration.between(now(), wallClock.instant())) : Optional.empty();
+  }
+
+  /**
+   * Returns an upper estimate of the current time, for starting a period that must not end early.
+   * This is the coordinators' time, ignoring any backward clock jump that is not confirmed yet.
+   */
+  public synchronized Instant latest() {
+    return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
+  }
+
+  /**
+   * Returns a lower bound of the current time, for actions that cannot be undone: the minimum of
+   * the local clock, the coordinators' clock and the cluster's confirmed time. Returns the epoch
+   * until a coordinator has announced its time.
+   */
+  public synchronized Instant lowerBound() {
+    return isLive
+        ? Collections.min(List.of(wallClock.instant(), now(), now().minus(unconfirmed)))
+        : Instant.EPOCH;
+  }
+}

@@ -1,0 +1,114 @@
+package io.sealift.coordinator;
+
+import io.sealift.coordinator.account.AccessKeyFile;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.engine.OutboxMessageFactory;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.model.AccountId;
+import io.sealift.model.IdSource;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.security.signature.AccessKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the administrator's account at the cluster's first start, using the access key in the
+ * coordinator's key file.
+ *
+ * <p>If the account already exists, the key is added only if this process generated it. A key from
+ * an older file may since have been deleted, disabled or suspended. Thread-safe.
+ */
+final class AdministratorAccountBootstrap implements OutboxMessageFactory.Administrator {
+  private static final Logger LOGGER = LoggerFactory.getLogger(AdministratorAccountBootstrap.class);
+  private final Path file;
+  private final IdSource ids;
+  private final SecretSealer sealer;
+  private final Clock clock;
+  private volatile AccessKey key;
+  private volatile boolean isNew;
+
+  /** Reads the administrator's access key from {@code file}, or creates the file with a new key. */
+  AdministratorAccountBootstrap(Path file, IdSource ids, SecretSealer sealer, Clock clock)
+      throws IOException {
+    this.file = file;
+    this.ids = ids;
+    this.isNew = !Files.exists(file);
+    this.key = AccessKeyFile.openOrCreate(file, ids);
+    this.sealer = sealer;
+    this.clock = clock;
+  }
+
+  AccessKey key() {
+    return key;
+  }
+
+  /**
+   * Takes an account record from the journal. If it contains the access key from this coordinator's
+   * key file, that key no longer needs to be added.
+   */
+  synchronized void seen(Account account) {
+    if (account.accessKeys().stream().anyMatch(this::isOwn)) {
+      isNew = false;
+    }
+  }
+
+  @Override
+  public AccountId accountId() {
+    return Account.FIRST_ADMINISTRATOR;
+  }
+
+  @Override
+  public Account account(Optional<Account> existing) {
+    if (existing.isEmpty()) {
+      return new Account(
+          accountId(), AccountRole.ADMINISTRATOR, List.of(sealed()), clock.instant());
+    }
+    Account account = existing.get();
+    List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
+    keys.replaceAll(
+        stored -> needsSealing(stored) ? stored.withSealedSecret(sealed().sealedSecret()) : stored);
+    if (isNew && keys.stream().noneMatch(this::isOwn)) {
+      keys.add(sealed());
+    }
+    return keys.equals(account.accessKeys()) ? account : account.withAccessKeys(keys);
+  }
+
+  @Override
+  public synchronized void renewKey() {
+    AccessKey fresh = AccessKey.random(ids);
+    try {
+      AtomicFile.writePrivate(file, AccessKeyFile.lines(fresh));
+      key = fresh;
+      isNew = true;
+    } catch (IOException e) {
+      // Only log the failure: a restore must suspend the old access keys even if the new key cannot
+      // be saved.
+      LOGGER
+          .atError()
+          .addKeyValue("file", file)
+          .setCause(e)
+          .log("new access key not saved; delete the file, and restart the coordinator");
+    }
+  }
+
+  private boolean isOwn(StoredAccessKey stored) {
+    return stored.id().equals(key.id());
+  }
+
+  private boolean needsSealing(StoredAccessKey stored) {
+    return isOwn(stored) && !sealer.isUnderNewestKey(key.id(), stored.sealedSecret());
+  }
+
+  private StoredAccessKey sealed() {
+    return new StoredAccessKey(key.id(), sealer.seal(key.id(), key.secret()), true);
+  }
+}

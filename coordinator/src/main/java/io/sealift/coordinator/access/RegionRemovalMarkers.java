@@ -1,0 +1,48 @@
+package io.sealift.coordinator.access;
+
+import io.sealift.coordinator.state.Region;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Remembers each region removal as an empty marker file. The files are independent of the journal,
+ * so restoring an older backup does not bring a removed region back. Coordinators may share the
+ * directory.
+ */
+public record RegionRemovalMarkers(Path directory) {
+  private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,10})");
+
+  public List<Region> read() throws IOException {
+    return Directories.list(directory).stream()
+        .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
+        .filter(Matcher::matches)
+        .map(
+            name ->
+                new Region(
+                    new RegionId(name.group(1)),
+                    Integer.parseInt(name.group(2)),
+                    Region.Status.REMOVED,
+                    Optional.empty()))
+        .toList();
+  }
+
+  /** Returns the removed regions, followed by the configured regions. */
+  public List<Region> withConfigured(Set<RegionId> configured) throws IOException {
+    return Stream.concat(read().stream(), configured.stream().sorted().map(Region::configured))
+        .toList();
+  }
+
+  void add(Region region) throws IOException {
+    Directories.create(directory);
+    AtomicFile.createPrivate(directory.resolve(region.region() + "." + region.generation()), "");
+  }
+}

@@ -1,0 +1,84 @@
+package io.sealift.coordinator.account;
+
+import io.sealift.model.IdSource;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+/** The files in a coordinator's data directory that a backup or a restore uses. */
+public record CoordinatorDataDirectory(Path directory) {
+  private static final int MAX_BYTES = 4096;
+
+  public Path secrets() {
+    return directory.resolve("secrets.key");
+  }
+
+  public Path administrator() {
+    return directory.resolve("administrator.env");
+  }
+
+  public Path recovery() {
+    return directory.resolve("recovery.json");
+  }
+
+  /** Returns the directory with the backups of the head office and of all key rings. */
+  public Path backups() {
+    return directory.resolve("backups");
+  }
+
+  public Path backupsOfHeadOffice() {
+    return backups().resolve("head-office");
+  }
+
+  public Path backupsOf(RegionId region) {
+    return backups().resolve("key-ring-" + region);
+  }
+
+  public Path removedRegions() {
+    return directory.resolve("removed-regions");
+  }
+
+  public Path journalMark() {
+    return directory.resolve("journal.generation");
+  }
+
+  /**
+   * Returns the coordinator's stored id. The first call creates one that differs from all others.
+   */
+  public String ownId(IdSource ids) throws IOException {
+    Path file = directory.resolve("coordinator.id");
+    if (!Files.exists(file)) {
+      AtomicFile.writePrivate(file, "coordinator-" + ids.next());
+    }
+    return Files.readString(file).strip();
+  }
+
+  /**
+   * Reads a small secret file that only its owner may read. A missing file is first created
+   * atomically, with the text from {@code first}. The file is never replaced, so processes that
+   * start concurrently all read the same secret.
+   */
+  static String readOrCreate(Path path, Supplier<String> first) throws IOException {
+    if (!Files.exists(path)) {
+      Directories.create(path.toAbsolutePath().resolveSibling(""));
+      AtomicFile.createPrivate(path, first.get());
+    }
+    if (Directories.isOpenToOthers(path)) {
+      throw new IOException(
+          "cannot use %s: it must be readable by its owner only (mode 0600)".formatted(path));
+    }
+    if (Files.size(path) > MAX_BYTES) {
+      throw new IOException("cannot use %s: it is too long for a key file".formatted(path));
+    }
+    return Files.readString(path);
+  }
+
+  /** The directory with each site's last doctor results and log. It is not backed up. */
+  public Path diagnoses() {
+    return directory.resolve("diagnoses");
+  }
+}

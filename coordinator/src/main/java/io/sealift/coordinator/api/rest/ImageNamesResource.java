@@ -1,0 +1,399 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.coordinator.account.AccessKeyRestrictions;
+import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
+import io.sealift.coordinator.http.RouteHandler;
+import io.sealift.coordinator.http.Routes;
+import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.query.ImageNameQuery;
+import io.sealift.coordinator.query.ImageNameReader;
+import io.sealift.coordinator.query.ImageNameScopeFilter;
+import io.sealift.coordinator.query.PageRequest;
+import io.sealift.coordinator.rules.AccountScopedLookup;
+import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.ReleasableVersions;
+import io.sealift.coordinator.rules.ReplicationRetryPolicy;
+import io.sealift.coordinator.rules.ReplicationRuleValidator;
+import io.sealift.coordinator.rules.RequestFieldValidator;
+import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.HostReportApi;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import io.sealift.protocol.api.VersionApi.ImageLookup;
+import io.sealift.protocol.api.VersionApi.NameChoice;
+import io.sealift.protocol.api.VersionApi.NamesJson;
+import io.sealift.protocol.api.VersionApi.PlannedCopy;
+import io.sealift.protocol.api.VersionApi.ReplicationPlan;
+import io.sealift.protocol.api.VersionApi.RuleChange;
+import io.sealift.protocol.api.VersionApi.VersionChange;
+import io.sealift.protocol.api.VersionApi.VersionDeletion;
+import io.sealift.protocol.api.VersionApi.VersionSignature;
+import io.sealift.protocol.api.VersionApi.VersionsDeleted;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The REST endpoints {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Image names
+ * are passed in the query or the body, because paths allow only a limited character set.
+ */
+public record ImageNamesResource(ImageNameReader names) {
+
+  public void addTo(Routes routes) {
+    routes
+        .get(VersionApi.LIST_NAMES, this::listNames, ImageNameQuery.class)
+        .post(VersionApi.REPLICATE_NAME, this::replicateName)
+        .post(VersionApi.STOP_REPLICATION, this::stopReplication)
+        .post(VersionApi.ROLLBACK_VERSION, changeVersion(VersionAction.ROLLBACK))
+        .post(VersionApi.WITHDRAW_VERSION, changeVersion(VersionAction.WITHDRAW))
+        .post(VersionApi.RELEASE_VERSION, changeVersion(VersionAction.RELEASE))
+        .post(VersionApi.PIN_VERSION, changeVersion(VersionAction.PIN))
+        .post(VersionApi.UNPIN_VERSION, changeVersion(VersionAction.UNPIN))
+        .post(VersionApi.SIGN_VERSION, this::signVersion)
+        .post(VersionApi.DELETE_VERSIONS, this::deleteVersions)
+        .forViewersToo(HostReportApi.REPORT_HOST, this::reportHost)
+        .forViewersToo(HostReportApi.REMOVE_HOST, this::removeHost)
+        .get(VersionApi.LOOK_UP_IMAGE, this::lookUpImage, ImageLookup.class);
+  }
+
+  /** Returns each name with its rule, its versions, and their states in all regions. */
+  private Response listNames(RestCall call) {
+    ImageNameQuery query = call.query(ImageNameQuery.class);
+    call.requireListAccess(query.allAccounts());
+    PageRequest.Slice<NameJson> found =
+        call.read(
+            state ->
+                names.names(state, call.account(), call.identity().scope(), query, call.now()));
+    List<NameJson> shown =
+        found.shown().stream()
+            .map(
+                named ->
+                    named.mapRemedies(
+                        remedy ->
+                            AccessKeyRestrictions.remedyFor(
+                                call.identity(), named.owner(), remedy)))
+            .toList();
+    return Response.ok(new NamesJson(shown, found.total()));
+  }
+
+  /** Sets or changes the replication rule of a name. */
+  private CompletionStage<Response> replicateName(RestCall call) {
+    RuleChange body = call.body(RuleChange.class);
+
+    audit(call, body.name(), ImageNamesResource::newest);
+    if (body.dryRun().orElse(false)) {
+      ReplicationPlan planned =
+          call.read(
+              state ->
+                  plan(
+                      call,
+                      state,
+                      new ReplicationRuleValidator(state, names.policy(), call.account())
+                          .check(body),
+                      List.of()));
+      return CompletableFuture.completedFuture(Response.ok(planned));
+    }
+    List<Version> before =
+        call.read(
+            state ->
+                ImageReference.find(state, call.account(), body.name()).stream()
+                    .flatMap(found -> found.named().newestFirst())
+                    .toList());
+    return call.send(
+        new ImageVersionCommand.Replicate(body),
+        name -> {
+          ReplicationPlan planned =
+              call.read(
+                  state ->
+                      plan(
+                          call,
+                          state,
+                          ImageNameRecord.of(state, new ImageNameId(call.account(), name)),
+                          before));
+          return Response.ok(planned);
+        });
+  }
+
+  /**
+   * Lists the copies, releases and deletions that a replication rule causes.
+   *
+   * @param before the versions as they were before the rule was saved; saving it may already have
+   *     released or deleted some of them
+   */
+  private ReplicationPlan plan(
+      RestCall call, ClusterState state, ImageNameRecord wanted, List<Version> before) {
+    ImageVersions named = new ImageVersions(state, wanted.id());
+    List<PlannedCopy> copies = new ArrayList<>();
+    List<Integer> releases = new ArrayList<>();
+    List<Integer> deletions = new ArrayList<>();
+    List<PlannedCopy> regionDeletions = new ArrayList<>();
+    wanted
+        .rule()
+        .ifPresent(
+            rule -> {
+              ReleasableVersions next = new ReleasableVersions(named, rule);
+              List<Version> due = next.isAutomatic() ? next.complete() : List.of();
+              due.forEach(version -> releases.add(version.number()));
+              RetainedVersions kept =
+                  RetainedVersions.of(
+                      named, rule, version -> named.isReleased(version) || due.contains(version));
+              for (VersionId version : kept.wanted()) {
+                kept.regions(version).stream()
+                    .filter(
+                        region ->
+                            named
+                                .in(version, region)
+                                .filter(
+                                    image ->
+                                        image.isFinished() && !ImageVersions.isFailedOrLost(image))
+                                .isEmpty())
+                    .filter(region -> !ReplicationRetryPolicy.isAwaited(state, version, region))
+                    .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
+              }
+              for (VersionId version : named.newestFirst().map(Version::id).toList()) {
+                if (kept.isExpired(version)) {
+                  deletions.add(version.number());
+                } else {
+                  named
+                      .images(version)
+                      .filter(kept::isExpired)
+                      .forEach(
+                          image ->
+                              regionDeletions.add(
+                                  new PlannedCopy(version.number(), image.region())));
+                }
+              }
+            });
+    for (Version old : before) {
+      Optional<Version> now = named.find(old.number());
+      if (now.isEmpty()) {
+        deletions.add(old.number());
+      } else if (!old.has(Version.Status.RELEASED) && named.isReleased(now.get())) {
+        releases.add(old.number());
+      }
+    }
+    return new ReplicationPlan(
+        names.json(named, wanted.rule(), Integer.MAX_VALUE, call.now()),
+        copies,
+        releases,
+        deletions,
+        regionDeletions);
+  }
+
+  /**
+   * Removes the replication rule of a name. All images are kept, and versions that were waiting for
+   * their copies are released.
+   */
+  private CompletionStage<Response> stopReplication(RestCall call) {
+    String name = call.body(NameChoice.class).name();
+    audit(call, name, ImageNamesResource::newest);
+    return call.send(
+        new ImageVersionCommand.StopReplication(name),
+        stopped -> Response.ok(named(call, stopped)));
+  }
+
+  private RouteHandler changeVersion(VersionAction action) {
+    return call -> {
+      VersionChange body = call.body(VersionChange.class);
+      if (body.force().orElse(false)) {
+        call.audit().addValue("force", "on");
+      }
+      audit(call, body.image(), ImageNamesResource::named);
+      return call.send(
+          new ImageVersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
+          version -> {
+            // Audit the version that the engine chose, because "latest" may have changed since.
+            audit(call, version, ImageNamesResource::named);
+            return Response.ok(named(call, version.substring(0, version.lastIndexOf(':'))));
+          });
+    };
+  }
+
+  /**
+   * Adds a publisher's signature to a version. If a replication rule was waiting for this
+   * signature, the version is now copied and released.
+   */
+  private CompletionStage<Response> signVersion(RestCall call) {
+    VersionSignature body = call.body(VersionSignature.class);
+    audit(call, body.image(), ImageNamesResource::named);
+    var unused = call.read(state -> reference(state, call, body.image()));
+    return call.send(
+        new ImageVersionCommand.SignVersion(body.image(), body.signature()),
+        name -> Response.empty());
+  }
+
+  private NameJson named(RestCall call, String name) {
+    return call.read(
+        state -> {
+          ImageVersions named = new ImageVersions(state, new ImageNameId(call.account(), name));
+          return names.json(named, named.rule(), Integer.MAX_VALUE, call.now());
+        });
+  }
+
+  /**
+   * Resolves an image reference such as {@code web:7}, and adds the matching versions and images to
+   * the audit record.
+   */
+  static void audit(RestCall call, String text, Function<ImageReference, Stream<Version>> chosen) {
+    Map<Integer, List<String>> images = new HashMap<>();
+    call.services()
+        .view()
+        .visit(
+            state -> {
+              Optional<ImageReference> found = ImageReference.find(state, call.account(), text);
+              for (Version version : found.stream().flatMap(chosen).toList()) {
+                images.put(
+                    version.number(),
+                    found
+                        .get()
+                        .named()
+                        .images(version.id())
+                        .map(image -> image.imageId().value())
+                        .toList());
+              }
+            });
+    call.audit().setVersions(images);
+  }
+
+  /**
+   * Returns the newest version of an image name. The audit log, which must not contain names,
+   * records that version's image ids instead.
+   */
+  private static Stream<Version> newest(ImageReference reference) {
+    return reference.named().newestFirst().limit(1);
+  }
+
+  private static Stream<Version> named(ImageReference reference) {
+    return reference.number().isEmpty() ? reference.named().latest().stream() : all(reference);
+  }
+
+  /**
+   * Returns the version that the reference selects, or all versions if it is only an image name.
+   */
+  private static Stream<Version> all(ImageReference reference) {
+    return reference
+        .named()
+        .newestFirst()
+        .filter(version -> reference.number().orElse(version.number()) == version.number());
+  }
+
+  /**
+   * Deletes a version or all versions of a name. If any of their images cannot be deleted, none is.
+   */
+  private CompletionStage<Response> deleteVersions(RestCall call) {
+    VersionDeletion body = call.body(VersionDeletion.class);
+    audit(call, body.image(), ImageNamesResource::all);
+    return call.send(
+        new ImageVersionCommand.DeleteVersions(
+            body.image(),
+            body.region(),
+            body.allVersions().orElse(false),
+            body.keepSnapshots().orElse(false) ? SnapshotRetention.KEEP : SnapshotRetention.DELETE,
+            body.force()),
+        count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
+  }
+
+  /** Records which version a host's VM template has, or why the host failed to update it. */
+  private CompletionStage<Response> reportHost(RestCall call) {
+    HostReportApi.HostReport body = call.body(HostReportApi.HostReport.class);
+    requireScope(call, body.image(), body.region());
+    return call.send(new ImageVersionCommand.ReportHost(body), name -> Response.empty());
+  }
+
+  /** Removes a host from the hosts that follow an image name. Its next report adds it again. */
+  private CompletionStage<Response> removeHost(RestCall call) {
+    HostReportApi.HostRemoval body = call.body(HostReportApi.HostRemoval.class);
+    requireScope(call, body.image(), body.region());
+    return call.send(new ImageVersionCommand.RemoveHost(body), name -> Response.empty());
+  }
+
+  private static void requireScope(RestCall call, String image, RegionId region) {
+    call.audit().addIds("region", region.value());
+    AccessKeyRestrictions.requireRegion(call.identity(), region.value());
+    var unused = call.read(state -> reference(state, call, image));
+  }
+
+  /** Resolves a reference such as {@code web} or {@code web:7} to an image. */
+  private Response lookUpImage(RestCall call) {
+    ImageLookup query = call.query(ImageLookup.class);
+    String text =
+        query.image().orElseThrow(() -> RefusedException.invalid("image", "must be given"));
+    Optional<RegionId> region =
+        query
+            .region()
+            .map(
+                named ->
+                    RequestFieldValidator.region(
+                        "region", named, call.read(ClusterState::regions)));
+    CallerIdentity caller = call.identity();
+    region.ifPresent(named -> AccessKeyRestrictions.requireRegion(caller, named.value()));
+    ImageFound found =
+        call.read(state -> found(call, reference(state, call, text), caller, region));
+    return Response.ok(found);
+  }
+
+  private static ImageReference reference(ClusterState state, RestCall call, String text) {
+    CallerIdentity caller = call.identity();
+    return ImageReference.find(state, call.account(), text)
+        .filter(
+            found ->
+                caller
+                        .scope()
+                        .map(scope -> new ImageNameScopeFilter(scope).shows(found.named()))
+                        .orElse(true)
+                    && found.image().map(caller::covers).orElse(true))
+        .orElseThrow(() -> AccountScopedLookup.noImage(text));
+  }
+
+  private ImageFound found(
+      RestCall call, ImageReference reference, CallerIdentity caller, Optional<RegionId> region) {
+    Instant now = call.now();
+    CatalogReader catalog = names.catalog();
+    ImageVersions named = reference.named();
+    Function<Image, ImageJson> shown =
+        image -> catalog.image(named.state(), named.viewer(), image.imageId(), now).orElseThrow();
+    Image image =
+        region
+            .map(reference::in)
+            .or(
+                () ->
+                    caller
+                        .scope()
+                        .map(AccessScope::regions)
+                        .filter(some -> !some.isEmpty())
+                        .map(reference::inAnyOf))
+            .orElseGet(
+                () ->
+                    reference.anywhere(
+                        each -> catalog.agents().isAlive(each, now),
+                        each -> catalog.agents().links().isOpen(each, now)));
+    return new ImageFound(
+        shown.apply(image),
+        named.images(image.version()).filter(caller::covers).map(shown).toList(),
+        reference.notice(image));
+  }
+}

@@ -1,0 +1,146 @@
+package io.sealift.coordinator.decision;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.state.AgentTask;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionRateLimit;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Version;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.schedule.Backoff;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Schedules the retry of a task after a failed attempt, with backoff. The task is parked until
+ * then.
+ */
+record TaskRetryScheduler(DecisionContext context) implements Decider {
+  private static final int SILENT_TRIES = 3;
+
+  void tryLater(AgentTask failed) {
+    changes().put(failed.parked(engineTime().plus(Backoff.TASK.after(failed.failures()))));
+  }
+
+  /**
+   * Schedules the retry of a task that an agent could not start, for example because the agent
+   * registered after the task was published. The next try usually succeeds, so users see the reason
+   * only after several failures.
+   */
+  void handedBack(AgentTask task, FailureCode code, String reason) {
+    Instant next = engineTime().plus(Backoff.TASK.after(task.dispatch()));
+    Instant since = task.outage().map(AgentTask.Outage::since).orElse(engineTime());
+    changes()
+        .put(
+            task.dispatch() <= SILENT_TRIES
+                ? task.parked(next)
+                : task.blockedBy(new AgentTask.Outage(code, reason, since), next));
+  }
+
+  /**
+   * Postpones a task that needs a newer release of Sealift, without counting a failure.
+   *
+   * @return false if the task must not wait indefinitely. This applies to key changes that must not
+   *     take effect late, and to copies, which a hostile source could otherwise block forever
+   */
+  boolean holdsForUpgrade(AgentTask task, String reason) {
+    Instant since = task.outage().map(AgentTask.Outage::since).orElse(engineTime());
+    boolean isCopy =
+        state().target(task.targetId()).filter(target -> !target.imported()).isPresent();
+    boolean cannotWait =
+        state()
+            .operation(task.jobId())
+            .filter(
+                it ->
+                    it.kind() instanceof Operation.KeyChange change && !change.action().withdraws())
+            .isPresent();
+    if (isCopy || cannotWait) {
+      return false;
+    }
+    var outage = new AgentTask.Outage(FailureCode.NEEDS_UPGRADE, reason, since);
+    changes()
+        .put(task.blockedBy(outage, engineTime().plus(Backoff.UPGRADE.after(task.dispatch()))));
+    return true;
+  }
+
+  /**
+   * Retries at once the tasks that wait for a software upgrade and involve this region, because its
+   * new agent may have been upgraded.
+   */
+  void agentJoined(RegionId region) {
+    for (AgentTask task : state().tasks().due(engineTime().plus(Backoff.UPGRADE.longest()))) {
+      if (task.outage().filter(by -> by.code() == FailureCode.NEEDS_UPGRADE).isPresent()
+          && involves(task, region)) {
+        changes().put(task.withPhaseSince(engineTime()));
+      }
+    }
+  }
+
+  private boolean involves(AgentTask task, RegionId region) {
+    return task.region().equals(region)
+        || state()
+            .target(task.targetId())
+            .flatMap(target -> target.fetchesFrom(state()))
+            .equals(Optional.of(region));
+  }
+
+  void heldUp(AgentTask task, TargetCopy target, FailureCode code, String reason) {
+    if (!holds(task, code, reason)) {
+      lifecycle().fail(target, code, reason);
+    }
+  }
+
+  /**
+   * Schedules a retry of an operation that failed because a service is unavailable, and returns
+   * whether it did so. Key changes do not wait, because they must not take effect long after their
+   * request. The exception is {@code STORE_UNAVAILABLE}: the site has made the key unusable in
+   * memory but cannot save that yet, so the task waits without a limit.
+   */
+  boolean holdsOperation(AgentTask task, FailureCode code, String reason) {
+
+    boolean waits =
+        changesKey(task) ? code == FailureCode.STORE_UNAVAILABLE : code.isServiceOutage();
+    return waits && state().operation(task.jobId()).isPresent() && holds(task, code, reason);
+  }
+
+  private boolean changesKey(AgentTask task) {
+    return state()
+        .operation(task.jobId())
+        .filter(operation -> operation.kind() instanceof Operation.KeyChange)
+        .isPresent();
+  }
+
+  /**
+   * Whether the task is part of a copy started by a replication rule, and is blocked by an absent
+   * hub. Such a copy does not time out, because no other version could reach the region either.
+   */
+  private boolean isRuleBehindAbsentHub(AgentTask task) {
+    return RegionAbsence.onRouteTo(state(), task.region()).findAny().isPresent()
+        && Version.isCopiedByRule(state(), task.targetId());
+  }
+
+  /**
+   * Schedules a retry of the task with backoff during an outage. Returns false instead if the
+   * outage has lasted too long.
+   */
+  private boolean holds(AgentTask task, FailureCode code, String reason) {
+    // Time in which the bandwidth calendar forbids transfers does not count as an outage, because
+    // the link may be down
+    // on purpose.
+    boolean isOff =
+        RegionRateLimit.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
+    Instant since =
+        isOff ? engineTime() : task.outage().map(AgentTask.Outage::since).orElse(engineTime());
+    if (since.plus(EnginePolicy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {
+      AgentTask.Outage outage = new AgentTask.Outage(code, reason, since);
+      Backoff pauses = code == FailureCode.NEEDS_UPGRADE ? Backoff.UPGRADE : Backoff.TASK;
+      changes().put(task.blockedBy(outage, engineTime().plus(pauses.after(task.dispatch()))));
+      return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,67 @@
+package io.sealift.coordinator.decision.batch;
+
+import io.sealift.coordinator.state.AgentTask;
+import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
+
+/**
+ * The clock for all waits and deadlines of the engine. It runs only while a coordinator owns the
+ * engine and Kafka answers. It stands still during an outage, a pause of the process, or a
+ * suspended machine. It never jumps when the wall clock does, and a new owner continues at the
+ * newest time in the journal. It therefore lags behind the time of day, which users see. Confined
+ * to the engine's thread.
+ */
+public final class EngineClock {
+  /**
+   * The most that this clock advances between two readings. The engine reads the clock several
+   * times a second. A longer gap means that the process was paused.
+   */
+  static final Duration LONGEST_STEP = Duration.ofSeconds(1);
+
+  private Instant time;
+  private long lookedAtNanos;
+
+  private EngineClock(Instant time, long nanos) {
+    this.time = time;
+    this.lookedAtNanos = nanos;
+  }
+
+  /**
+   * Creates a clock that resumes at the latest engine time recorded in the cluster state.
+   *
+   * @param wallClock the start time for a new cluster
+   * @param nanos the current value of a monotonic clock
+   */
+  public static EngineClock after(ClusterState state, Instant wallClock, long nanos) {
+    Stream<Instant> tasks =
+        state.all(AgentTask.class, AgentTask.KIND).stream().map(AgentTask::phaseSince);
+    Instant newest =
+        Stream.of(
+                tasks,
+                ClockReading.of(state).map(ClockReading::engineTime).stream(),
+                state.expiry().newest().stream(),
+                state.stacks().newest().stream())
+            .flatMap(times -> times)
+            .max(Instant::compareTo)
+            .orElse(wallClock);
+    return new EngineClock(newest, nanos);
+  }
+
+  /**
+   * Returns the current time.
+   *
+   * @param nanos the current value of the monotonic clock that was used to create this instance
+   * @param hears whether Kafka answers; the clock stands still while it does not
+   */
+  public Instant at(long nanos, boolean hears) {
+    Duration passed = Duration.ofNanos(nanos - lookedAtNanos);
+    lookedAtNanos = nanos;
+    if (hears) {
+      time = time.plus(passed.compareTo(LONGEST_STEP) > 0 ? LONGEST_STEP : passed);
+    }
+    return time;
+  }
+}

@@ -1,0 +1,130 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.rules.AccountScopedLookup;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.model.AccountId;
+import io.sealift.model.ClusterId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.model.StoreId;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessage.StoreOffered;
+import io.sealift.protocol.message.StoreIdentity;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which store belongs to a region: the first one that an agent reports at startup. Agents
+ * with another store do not start.
+ */
+public record StoreAssignmentDecider(DecisionContext context) implements Decider {
+  public boolean accepts(AgentRegistered agent) {
+    Optional<RegionStore> known = RegionStore.of(state(), agent.region());
+    if (known.isEmpty()) {
+      // No store is recorded, so the journal was lost while the agent kept running. Treat the
+      // agent's store as the region's first.
+      return accept(agent.region(), agent.store());
+    }
+    boolean same = known.get().storeId().equals(agent.store().storeId());
+    if (same) {
+      changes().putIfChanged(known.get().present());
+    }
+    return same;
+  }
+
+  /**
+   * Handles a starting agent's report of the store that it has found, if any. Confirms that store,
+   * or records that the region's store is missing.
+   */
+  public void offered(StoreOffered offer) {
+    roster().left(offer.name());
+    Optional<RegionStore> known = RegionStore.of(state(), offer.region());
+    Optional<StoreId> found = offer.store().map(StoreIdentity::storeId);
+    if (known.isEmpty()) {
+      offer.store().ifPresent(store -> accept(offer.region(), store));
+    } else if (found.equals(Optional.of(known.get().storeId()))) {
+      // Journaled even without a change, because the agent waits for this record as its answer.
+      changes().put(known.get().present());
+    } else if (!hasAgent(offer.region())
+        && known.get().missing().filter(missing -> missing.found().equals(found)).isEmpty()) {
+      changes().put(known.get().missing(found, now()));
+    }
+  }
+
+  /**
+   * Accepts the first store of a region. A store of another cluster is refused, unless the journal
+   * has no snapshots. In that case the journal may have been lost and recreated, so the cluster
+   * adopts the cluster id found in the store.
+   */
+  private boolean accept(RegionId region, StoreIdentity store) {
+    Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
+    Optional<ClusterId> cluster = others.stream().map(RegionStore::clusterId).findFirst();
+    boolean foreign =
+        cluster.isPresent() && store.clusterId().isPresent() && !cluster.equals(store.clusterId());
+    if (foreign && !state().snapshots().isEmpty()) {
+      return false;
+    }
+    ClusterId own =
+        store
+            .clusterId()
+            .or(() -> cluster)
+            .orElseGet(() -> new ClusterId(ClusterId.PREFIX + ids().next()));
+    if (foreign) {
+      List.copyOf(others).forEach(other -> changes().put(other.withClusterId(own)));
+    }
+    changes().put(new RegionStore(region, store.storeId(), own, Optional.empty()));
+    return true;
+  }
+
+  /**
+   * Gives a region another store after its own was lost. The images and snapshots of the lost store
+   * are marked as lost. A rebuild makes them available again if that store is found. Returns the id
+   * of the operation that lists the lost images.
+   *
+   * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the
+   *     store is not missing or the agents have found no other one
+   */
+  public String replace(AccountId account, RegionId region) {
+    new AccountScopedLookup(state(), account).requireAdministrator();
+    StoreId found = found(region);
+    String operation = giveUp(account, region, "now uses another store");
+    RegionStore lost = RegionStore.of(state(), region).orElseThrow();
+    changes().put(new RegionStore(region, found, lost.clusterId(), Optional.empty()));
+    return operation;
+  }
+
+  /** Marks all images of the region as lost, and returns the operation that lists them. */
+  String giveUp(AccountId account, RegionId region, String result) {
+    DataLossRecorder loss = new DataLossRecorder(context);
+    DataLossRecorder.LostImages losses =
+        loss.lose(region, snapshot -> true, FailureCode.STORE_FAILED, "the store");
+    return loss.report(
+        account,
+        region,
+        new Operation.StoreReplacement(losses.lines("is").toList()),
+        "region %s %s; %s".formatted(region, result, losses.words("are")));
+  }
+
+  private StoreId found(RegionId region) {
+    Optional<RegionStore.Missing> missing =
+        RegionStore.of(state(), region).flatMap(RegionStore::missing);
+    if (missing.isEmpty()) {
+      throw RefusedException.conflict(
+          "region", "the store of region %s is not missing".formatted(region));
+    }
+    return missing
+        .get()
+        .found()
+        .orElseThrow(
+            () ->
+                RefusedException.conflict(
+                    "region",
+                    "the agents of region %s have found no store: mount or create an empty one, and start them again (in a trial, restart 'up')"
+                        .formatted(region)));
+  }
+}

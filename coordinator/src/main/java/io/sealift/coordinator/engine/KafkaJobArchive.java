@@ -1,0 +1,225 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.query.JobArchive;
+import io.sealift.coordinator.query.PageRequest;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.net.kafka.StandaloneConsumer;
+import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.Topics;
+import io.sealift.net.server.FairShareLimiter;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the archive. It remembers only the offset of each record, in about 150 bytes, and reads a
+ * record when a user asks for it.
+ */
+public final class KafkaJobArchive implements JobArchive, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJobArchive.class);
+  private static final TopicPartition PARTITION = new TopicPartition(Topics.ARCHIVE, 0);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MOST_JOBS = 100;
+
+  /**
+   * The size of one Kafka fetch, enough for about 30 archived jobs. The jobs of one request are
+   * often adjacent in the topic.
+   */
+  private static final int FETCH_BYTES = 64 << 10;
+
+  /**
+   * The maximum number of concurrent archive reads, of which one account may use two. Further reads
+   * are refused, because they would block the API's threads.
+   */
+  private static final int READERS = 4;
+
+  private final JsonMessageCodec<ArchivedJobOrOperation> codec =
+      JsonMessageCodec.lenient(ArchivedJobOrOperation.class);
+  private final KafkaSettings settings;
+  private final TopicReader reader;
+  private final FairShareLimiter<AccountId> readers = new FairShareLimiter<>(READERS);
+
+  /**
+   * The Kafka offsets of archived records, by kind (job or operation) and account. Synchronize on
+   * this map for any access to it or its values.
+   */
+  private final Map<String, Offsets> places = new HashMap<>();
+
+  /** The offsets of one account's jobs or operations. */
+  private record Offsets(Map<String, Long> byId, List<Long> oldestFirst) {
+    static final Offsets NONE = new Offsets(Map.of(), List.of());
+
+    void put(String id, Long offset) {
+      // The newer record replaces the older one: after a restore, a job may be archived a second
+      // time.
+      Optional.ofNullable(byId.put(id, offset))
+          .ifPresent(old -> oldestFirst.remove(Collections.binarySearch(oldestFirst, old)));
+      oldestFirst.add(offset);
+    }
+  }
+
+  public KafkaJobArchive(KafkaSettings settings, KafkaHealth health) {
+    this.settings = settings;
+    this.reader =
+        TopicReader.fromBeginning(settings, List.of(Topics.ARCHIVE), health, new OffsetIndexer());
+  }
+
+  private final class OffsetIndexer implements RecordHandler {
+    @Override
+    public void handle(ConsumerRecord<String, byte[]> record) {
+      int end = record.key().lastIndexOf('/') + 1;
+      String id = record.key().substring(end);
+      synchronized (places) {
+        places
+            .computeIfAbsent(
+                record.key().substring(0, end),
+                start -> new Offsets(new HashMap<>(), new ArrayList<>()))
+            .put(id, record.offset());
+      }
+    }
+
+    @Override
+    public void recordsLost(String topic) {
+      synchronized (places) {
+        places.clear();
+      }
+    }
+  }
+
+  /** Handles the deletion and recreation of the archive topic. Does nothing for other topics. */
+  public void recreated(String topic) {
+    reader.recreated(topic);
+  }
+
+  @Override
+  public Optional<ArchivedJobOrOperation> find(String kind, AccountId account, CopyJobId id) {
+    requireCaughtUp();
+    Optional<Long> offset;
+    synchronized (places) {
+      offset = Optional.ofNullable(places(kind, account).byId().get(id.value()));
+    }
+    return offset.flatMap(wanted -> read(account, List.of(wanted)).stream().findFirst());
+  }
+
+  @Override
+  public PageRequest.Slice<ArchivedJobOrOperation> jobs(AccountId account, PageRequest page) {
+    requireCaughtUp();
+    int most = Math.min(page.limit().orElse(MOST_JOBS), MOST_JOBS);
+    int total;
+    List<Long> wanted;
+    synchronized (places) {
+      List<Long> all = places(CopyJob.KIND, account).oldestFirst();
+      total = all.size();
+      int end = Math.max(0, total - page.offset().orElse(0));
+      wanted = new ArrayList<>(all.subList(Math.max(0, end - most), end));
+    }
+    Collections.reverse(wanted);
+    return new PageRequest.Slice<>(read(account, wanted), total);
+  }
+
+  private Offsets places(String kind, AccountId account) {
+    return places.getOrDefault(kind + account + "/", Offsets.NONE);
+  }
+
+  private void requireCaughtUp() {
+    try {
+      reader.awaitCaughtUp(Duration.ZERO);
+    } catch (TimeoutException e) {
+      throw unavailable();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unavailable();
+    }
+  }
+
+  private static RefusedException unavailable() {
+    return RefusedException.unavailable("", "the archive cannot be read now; try again");
+  }
+
+  private List<ArchivedJobOrOperation> read(AccountId account, List<Long> offsets) {
+    if (offsets.isEmpty()) {
+      return List.of();
+    }
+    if (!readers.tryAcquire(account)) {
+      throw unavailable();
+    }
+    Map<String, Object> properties = settings.consumer();
+    properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
+    try (StandaloneConsumer consumer = new StandaloneConsumer(properties)) {
+      consumer.assign(List.of(PARTITION));
+      Map<Long, ArchivedJobOrOperation> found = read(consumer, new TreeSet<>(offsets));
+      return offsets.stream().flatMap(offset -> Stream.ofNullable(found.get(offset))).toList();
+    } catch (KafkaException e) {
+      LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot read the archive");
+      throw unavailable();
+    } finally {
+      readers.release(account);
+    }
+  }
+
+  /** Returns the records at these offsets, without those that Kafka has deleted. */
+  private Map<Long, ArchivedJobOrOperation> read(
+      StandaloneConsumer consumer, NavigableSet<Long> wanted) {
+    Map<Long, ArchivedJobOrOperation> found = new HashMap<>();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!wanted.isEmpty()) {
+      consumer.seek(PARTITION, wanted.first());
+      List<ConsumerRecord<String, byte[]>> records = consumer.poll(TIMEOUT).records(PARTITION);
+      if (records.isEmpty() || System.nanoTime() - deadline > 0) {
+        throw unavailable();
+      }
+      for (ConsumerRecord<String, byte[]> record : records) {
+        if (wanted.contains(record.offset())) {
+          decoded(record).ifPresent(work -> found.put(record.offset(), work));
+        }
+      }
+      wanted.headSet(records.get(records.size() - 1).offset(), true).clear();
+    }
+    return found;
+  }
+
+  private Optional<ArchivedJobOrOperation> decoded(ConsumerRecord<String, byte[]> record) {
+    try {
+      return Optional.of(codec.decode(record.value()));
+    } catch (MessageFormatException e) {
+      if (e.newer().isPresent()) {
+        throw RefusedException.conflict(
+            "", "for this part of the archive, the head office " + e.getMessage());
+      }
+      LOGGER
+          .atWarn()
+          .addKeyValue("offset", record.offset())
+          .addKeyValue("reason", e.getMessage())
+          .log("unreadable record in the archive skipped");
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    reader.close();
+  }
+}

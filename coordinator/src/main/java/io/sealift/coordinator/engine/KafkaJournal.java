@@ -1,0 +1,308 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.engine.Journal.ClaimResult;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.EngineGeneration;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.StandaloneConsumer;
+import io.sealift.net.kafka.Topics;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The journal on the topic {@code sealift.journal}. All owners use the same transactional id, so
+ * Kafka rejects writes of an old owner.
+ *
+ * <p>Messages and input offsets are in the same transaction as the journal records. A crash can
+ * therefore never separate a decision from its effects. Tasks are sent after the transaction,
+ * because Kafka (4.3.1) answers a waiting share fetch at once when a record is appended, but not
+ * when a transaction is committed.
+ */
+public final class KafkaJournal implements Journal {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJournal.class);
+  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
+
+  // The key of the no-op record that a new owner of the engine writes first. Readers ignore it,
+  // because no entity or job has this key.
+  private static final String FENCE = "engine/fence";
+
+  // How long close() waits for unsent tasks. The next owner of the engine publishes the rest.
+  private static final Duration FAREWELL = Duration.ofSeconds(1);
+
+  // The consumer group for committing input offsets. It has no member id, because Kafka would
+  // refuse a member's offsets during a rebalance. The transactional id alone decides which owner
+  // may write.
+  @SuppressWarnings("removal") // This type becomes an interface in Kafka 5.0.
+  private static final ConsumerGroupMetadata INPUTS =
+      new ConsumerGroupMetadata(Topics.ENGINE_GROUP);
+
+  private final KafkaSettings settings;
+  private final JournalFollower journal;
+  private final JournalHighWaterMark mark;
+  private final Clock clock;
+  private final KafkaProducer<String, byte[]> producer;
+  private final KafkaProducer<String, byte[]> tasks;
+  private EngineGeneration generation = EngineGeneration.NONE;
+
+  // Kafka's producer thread writes these fields before a commit returns.
+  private volatile long firstAppended;
+  private volatile long lastAppended;
+  private volatile long datedMillis;
+  private volatile long datedAtNanos;
+
+  /**
+   * Connects to Kafka. Earlier owners keep write access until {@link #claim}.
+   *
+   * @param journal the journal's follower, which must keep running until this object is closed
+   */
+  public KafkaJournal(
+      KafkaSettings settings, JournalFollower journal, JournalHighWaterMark mark, Clock clock) {
+    this.settings = settings;
+    this.journal = journal;
+    this.mark = mark;
+    this.clock = clock;
+    this.producer =
+        new KafkaProducer<>(settings.transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID));
+    this.tasks = new KafkaProducer<>(settings.spreadingProducer());
+  }
+
+  @Override
+  public ClaimResult claim(String coordinatorId) throws JournalAccessLostException {
+    try {
+      producer.initTransactions();
+      requireStart();
+      fence();
+      return claimed(coordinatorId);
+    } catch (KafkaException | AppendRefusedException e) {
+      throw new JournalAccessLostException("cannot claim the engine", e);
+    }
+  }
+
+  private ClaimResult claimed(String coordinatorId)
+      throws AppendRefusedException, JournalAccessLostException {
+    journal.lock().lock();
+    try {
+      journal.await(lastAppended);
+      ClusterState state = journal.state();
+      Optional<String> problem = mark.problem(journal.generation());
+      if (problem.isPresent()) {
+        throw new UnusableJournalException(problem.get());
+      }
+
+      generation = journal.generation().next();
+      LinkedHashMap<String, Optional<Entity>> records = new LinkedHashMap<>();
+      EngineClaim claim = new EngineClaim(generation, coordinatorId, clock.instant());
+      records.put(claim.key(), Optional.of(claim));
+      // Rewrite each entity that a fenced owner has overwritten. Otherwise compaction would keep
+      // only that owner's invalid record.
+      journal.ignored().forEach(key -> records.put(key, state.find(key)));
+      append(records, Outbox.EMPTY);
+      state.apply(claim.key(), claim);
+      LOGGER.atInfo().addKeyValue("entities", state.size()).log("journal claimed");
+      return new ClaimResult(generation, state, journal.lock(), mark.position());
+    } finally {
+      journal.lock().unlock();
+    }
+  }
+
+  private void requireStart() throws UnusableJournalException {
+    try (StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
+      long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+      if (first > 0) {
+        // Compaction alone never moves a topic's start, so records were deleted.
+        throw new UnusableJournalException(
+            "the journal has lost its first %d records. Stop all coordinators, and run sealift restore FILE"
+                .formatted(first));
+      }
+    }
+  }
+
+  /**
+   * Appends a record that all readers ignore. A reader that reaches it has read all records of
+   * earlier owners.
+   *
+   * <p>This also ends transactions that Kafka has left open. Seen with Kafka 4.3.1 after brokers
+   * were killed between a commit and its markers: the transaction coordinator considers a
+   * transaction finished, but one partition has no end marker for it. Readers of committed records
+   * are stuck there until the same producer ends a later transaction in that partition. That marker
+   * ends both transactions with the same result. A commit is safe: the writer either saw a
+   * successful commit or got no answer. For the events topic, the next event does the same.
+   */
+  private void fence() throws UnusableJournalException {
+    long end = journal.end();
+    List<ProducerRecord<String, byte[]>> fences = new ArrayList<>();
+    for (String topic : List.of(Topics.JOURNAL, Topics.DIRECTIVES, Topics.ARCHIVE)) {
+      fences.add(record(topic, FENCE, null, EngineGeneration.NONE));
+    }
+    commit(fences, Outbox.EMPTY);
+    requireWhole(end);
+  }
+
+  private void requireWhole(long end) throws UnusableJournalException {
+    if (firstAppended < end) {
+      throw new UnusableJournalException(
+          "the journal has lost records: it ended at offset %d, but new records start at offset %d. Stop all coordinators, and run sealift restore FILE"
+              .formatted(end, firstAppended));
+    }
+  }
+
+  private static ProducerRecord<String, byte[]> record(
+      String topic, String key, byte @Nullable [] value, EngineGeneration writer) {
+    ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, 0, key, value);
+    record.headers().add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(writer));
+    return record;
+  }
+
+  @Override
+  public void append(Map<String, Optional<Entity>> records, Outbox outbox)
+      throws AppendRefusedException, JournalAccessLostException {
+    List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(journaled(records));
+    messages.addAll(outbox.messages());
+    // Checks the deadline before the transaction begins, because an abort is unsafe: a stalled
+    // broker can lose the abort marker, and the next commit would include the aborted records.
+    if (time().isAfter(outbox.deadline())) {
+      throw new AppendRefusedException("a command has missed its deadline", null);
+    }
+    // Hold the lock during the commit, so that the JournalFollower does not apply these records to
+    // the state a second time.
+    journal.lock().lock();
+    try {
+      commit(messages, outbox);
+      requireWhole(journal.end());
+      if (!records.isEmpty()) {
+        journal.appended(firstAppended, lastAppended, records);
+      }
+    } catch (KafkaException | IllegalStateException e) {
+      Optional<Throwable> fault = faultOfRecord(e);
+      if (fault.isPresent()) {
+        abort();
+        throw new AppendRefusedException(String.valueOf(fault.get().getMessage()), e);
+      }
+      throw new JournalAccessLostException("cannot append to the journal", e);
+    } finally {
+      journal.lock().unlock();
+    }
+    outbox.tasks().forEach(this::publish);
+  }
+
+  /**
+   * Estimates the brokers' current time from the timestamp of the last appended record. Valid only
+   * after {@link #claim}.
+   */
+  Instant time() {
+    return Instant.ofEpochMilli(datedMillis).plusNanos(System.nanoTime() - datedAtNanos);
+  }
+
+  private List<ProducerRecord<String, byte[]>> journaled(Map<String, Optional<Entity>> records)
+      throws AppendRefusedException {
+    List<ProducerRecord<String, byte[]>> journaled = new ArrayList<>();
+    for (Map.Entry<String, Optional<Entity>> entry : records.entrySet()) {
+      try {
+        byte @Nullable [] value = entry.getValue().map(JournalCodec::encode).orElse(null);
+        journaled.add(record(Topics.JOURNAL, entry.getKey(), value, generation));
+      } catch (IllegalStateException e) {
+        throw new AppendRefusedException(entry.getKey() + " cannot be written", e);
+      }
+    }
+    return journaled;
+  }
+
+  private void commit(List<ProducerRecord<String, byte[]>> messages, Outbox outbox) {
+    firstAppended = Long.MAX_VALUE;
+    long begin = System.nanoTime();
+    producer.beginTransaction();
+    for (ProducerRecord<String, byte[]> message : messages) {
+      // The future can be ignored, because a failed send also fails the commit.
+      Future<RecordMetadata> unused =
+          producer.send(message, (at, problem) -> appended(at, problem, begin));
+    }
+    if (!outbox.offsets().isEmpty()) {
+      producer.sendOffsetsToTransaction(outbox.offsets(), INPUTS);
+    }
+
+    producer.commitTransaction();
+  }
+
+  /**
+   * Returns the cause if the failure is due to the record itself, so that retrying cannot help.
+   * Returns empty for a Kafka outage.
+   */
+  private static Optional<Throwable> faultOfRecord(Throwable problem) {
+    return Stream.iterate(problem, Objects::nonNull, Throwable::getCause)
+        .filter(
+            cause ->
+                cause instanceof RecordTooLargeException
+                    || cause instanceof RecordBatchTooLargeException
+                    || cause instanceof InvalidRecordException)
+        .findFirst();
+  }
+
+  private void abort() throws JournalAccessLostException {
+    try {
+      producer.abortTransaction();
+    } catch (KafkaException | IllegalStateException e) {
+      throw new JournalAccessLostException("cannot abort a transaction", e);
+    }
+  }
+
+  private void appended(@Nullable RecordMetadata at, @Nullable Exception problem, long begin) {
+    if (problem == null && at != null && at.topic().equals(Topics.JOURNAL)) {
+      firstAppended = Math.min(firstAppended, at.offset());
+      lastAppended = at.offset();
+      datedMillis = at.timestamp();
+      // Pair the broker's timestamp with the local time at the transaction's start, because a
+      // broker with a slow disk responds long after it has
+      // set the record's timestamp.
+      datedAtNanos = begin;
+    }
+  }
+
+  private void publish(ProducerRecord<String, byte[]> task) {
+    try {
+      Future<RecordMetadata> unused =
+          tasks.send(task, (sent, problem) -> tellIfLost(task, problem));
+    } catch (KafkaException e) {
+      tellIfLost(task, e);
+    }
+  }
+
+  private static void tellIfLost(ProducerRecord<String, byte[]> task, @Nullable Exception problem) {
+    if (problem != null) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("topic", task.topic())
+          .addKeyValue("taskId", task.key())
+          .addKeyValue("reason", problem.getMessage())
+          .log("task not published, will try again");
+    }
+  }
+
+  @Override
+  public void close() {
+    producer.close(Duration.ZERO);
+    tasks.close(FAREWELL);
+  }
+}

@@ -1,0 +1,110 @@
+package io.sealift.coordinator.query;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.coordinator.state.index.ImageIndex.Relation;
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImageStatus;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The filters and paging for an alphabetical list of image names.
+ *
+ * @param name the exact name
+ * @param search a part of the name, of a label, or of an image's id or tag; or the beginning of a
+ *     digest
+ * @param owner the account's own names (default), or those with an image that is shared with it
+ * @param versions 1 to 100000; how many of the newest versions each name shows, besides the
+ *     candidate and the latest of each region. By default, all
+ * @param allAccounts adds the names of all other accounts, as their owners see them; only for
+ *     administrators
+ */
+public record ImageNameQuery(
+    Optional<String> name,
+    Optional<TextSearch> search,
+    Optional<Relation> owner,
+    Optional<Integer> versions,
+    Optional<Boolean> allAccounts,
+    @JsonUnwrapped PageRequest page) {
+
+  private static final int MOST = 100_000;
+
+  public ImageNameQuery {
+    if (versions.filter(count -> count < 1 || count > MOST).isPresent()) {
+      throw new IllegalArgumentException("versions: must be 1 to 100000, not " + versions.get());
+    }
+  }
+
+  /**
+   * Returns the account that determines which details of an image name are visible: the name's
+   * owner when listing all accounts, and otherwise the caller.
+   */
+  AccountId viewer(AccountId caller, ImageNameId nameId) {
+    return allAccounts.orElse(false) ? nameId.account() : caller;
+  }
+
+  private List<ImageNameId> unfiltered(ClusterState state, AccountId account) {
+    boolean wantsOwn = owner.orElse(Relation.OWN) == Relation.OWN;
+    if (!allAccounts.orElse(false)) {
+      return wantsOwn ? state.names().of(account) : shared(state, account);
+    }
+    Stream<AccountId> others =
+        state.all(Account.class, Account.KIND).stream()
+            .map(Account::accountId)
+            .filter(each -> !each.equals(account));
+    return Stream.concat(Stream.of(account).filter(any -> wantsOwn), others)
+        .flatMap(each -> state.names().of(each).stream())
+        .toList();
+  }
+
+  List<ImageNameId> select(ClusterState state, AccountId account) {
+    List<ImageNameId> all = unfiltered(state, account);
+    if (name.isEmpty() && search.isEmpty()) {
+      return all;
+    }
+    return all.stream()
+        .filter(id -> name.isEmpty() || name.get().equals(id.name()))
+        .filter(
+            id ->
+                search.isEmpty()
+                    || isFound(new ImageVersions(state, id, viewer(account, id)), search.get()))
+        .toList();
+  }
+
+  private static List<ImageNameId> shared(ClusterState state, AccountId account) {
+    return state.images().regions().stream()
+        .flatMap(
+            region ->
+                state
+                    .images()
+                    .seenBy(
+                        account, region, Set.of(Relation.SHARED), EnumSet.allOf(ImageStatus.class))
+                    .stream())
+        .map(image -> image.version().nameId())
+        .distinct()
+        .sorted(Comparator.comparing(ImageNameId::name).thenComparing(ImageNameId::account))
+        .toList();
+  }
+
+  private static boolean isFound(ImageVersions named, TextSearch search) {
+    return named
+        .newestFirst()
+        .anyMatch(
+            version ->
+                version.label().filter(search::finds).isPresent()
+                    || named
+                        .images(version.id())
+                        .anyMatch(
+                            image ->
+                                ImageQuery.isFound(
+                                    named.state(), image.seenBy(named.viewer()), search)));
+  }
+}

@@ -1,0 +1,101 @@
+package io.sealift.agent.envelope;
+
+import io.sealift.security.cipher.AeadEngine;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * Opens the blocks of one segment file. First proves that the head is authentic: checks the key
+ * commitment in constant time, then decrypts the table. Blocks may be opened in any order and more
+ * than once. Used by one thread at a time.
+ */
+public final class SegmentDecryptor implements AutoCloseable {
+  private final int segment;
+  private final SegmentCipher key;
+  private final SegmentHead head;
+
+  /**
+   * Authenticates the head of a segment file (its header and block table), and decrypts the table.
+   *
+   * @param bytes the first {@link SegmentEncryptor#headLength} bytes of the file
+   * @throws EnvelopeException if the head belongs to another segment, content or geometry, was
+   *     altered, or was sealed under another data key
+   */
+  public SegmentDecryptor(DataKey dataKey, SealContext context, int segment, byte[] bytes)
+      throws EnvelopeException {
+    this(dataKey, context, segment, bytes, AeadEngine.best());
+  }
+
+  SegmentDecryptor(
+      DataKey dataKey, SealContext context, int segment, byte[] bytes, AeadEngine engine)
+      throws EnvelopeException {
+    requireHeader(context, segment, bytes);
+    byte[] salt =
+        Arrays.copyOfRange(bytes, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
+    this.segment = segment;
+    this.key = new SegmentCipher(dataKey, context, segment, salt, engine);
+    try {
+      this.head = new SegmentHead(context.geometry(), segment, bytes, table(bytes));
+    } catch (EnvelopeException e) {
+      key.close();
+      throw e;
+    }
+  }
+
+  public SegmentHead head() {
+    return head;
+  }
+
+  /**
+   * Decrypts the frame of a non-zero block from {@code ciphertext} into {@code frame}, and returns
+   * the frame's length. Both arrays are used from offset 0.
+   *
+   * @throws TamperedBlockException if the ciphertext does not belong to the block; the output range
+   *     then holds zeros
+   */
+  public int open(int block, byte[] ciphertext, byte[] frame) throws TamperedBlockException {
+    int length = head.storedLength(block);
+    if (length == 0) {
+      throw new IllegalArgumentException(
+          "block %d of segment %d is a zero block".formatted(block, segment));
+    }
+    Objects.checkFromIndexSize(0, length, Math.min(ciphertext.length, frame.length));
+    if (!key.forBlock(block, length).open(ciphertext, 0, length, head.tag(block), frame, 0)) {
+      throw new TamperedBlockException(segment, block);
+    }
+    return length;
+  }
+
+  @Override
+  public void close() {
+    key.close();
+  }
+
+  private static void requireHeader(SealContext context, int segment, byte[] bytes)
+      throws EnvelopeException {
+    byte[] expected = new byte[SegmentFormat.HEADER_LENGTH];
+    SegmentFormat.putHeader(ByteBuffer.wrap(expected), context, segment);
+    if (bytes.length != SegmentEncryptor.headLength(context.geometry(), segment)
+        || !Arrays.equals(expected, 0, expected.length, bytes, 0, expected.length)) {
+      throw new EnvelopeException(
+          "header is not that of segment %d of %s in format version %d"
+              .formatted(segment, context.sealId(), SegmentFormat.VERSION));
+    }
+  }
+
+  private byte[] table(byte[] bytes) throws EnvelopeException {
+    byte[] commitment =
+        Arrays.copyOfRange(bytes, SegmentFormat.COMMITMENT_OFFSET, SegmentFormat.TABLE_OFFSET);
+    if (!MessageDigest.isEqual(key.commitment(), commitment)) {
+      throw new EnvelopeException(
+          "cannot open segment %d: not sealed under this data key".formatted(segment));
+    }
+    return key.openTable(bytes)
+        .orElseThrow(
+            () ->
+                new EnvelopeException(
+                    "cannot open segment %d: head was altered".formatted(segment)));
+  }
+}

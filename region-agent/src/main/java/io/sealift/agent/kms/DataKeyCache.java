@@ -1,0 +1,112 @@
+package io.sealift.agent.kms;
+
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Expiry;
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.model.FailureException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps data keys for five minutes, so that not every segment or request needs a key service. Each
+ * caller gets a copy and must close it. The cache wipes its own copy when it drops the key. Safe
+ * for use by many threads.
+ *
+ * @param <N> the name of a key
+ */
+public final class DataKeyCache<N> implements AutoCloseable {
+  private static final Duration KEPT = Duration.ofMinutes(5);
+  private static final int MAX_KEYS = 10_000;
+
+  /** How long to wait for another thread that loads the same key, because that load may hang. */
+  private static final int LONGEST_WAIT_SECONDS = 5;
+
+  /** Returns a new copy of a data key. */
+  @FunctionalInterface
+  public interface KeyLoader<E extends FailureException> {
+    DataKey get() throws E;
+  }
+
+  // Holds futures, so that no lock is held while a key is loaded. Package-private, so that tests
+  // can check that keys are wiped.
+  final AsyncCache<N, DataKey> keys;
+
+  /** Creates a cache in which a key expires five minutes after it was loaded. */
+  public DataKeyCache(InstantSource clock) {
+    this(clock, Expiry.writing((name, key) -> KEPT));
+  }
+
+  private DataKeyCache(InstantSource clock, Expiry<N, DataKey> expiry) {
+    Instant start = clock.instant();
+    this.keys =
+        Caffeine.newBuilder()
+            .ticker(() -> Duration.between(start, clock.instant()).toNanos())
+            .maximumSize(MAX_KEYS)
+            .expireAfter(expiry)
+            .executor(Runnable::run)
+            .removalListener((name, key, cause) -> Objects.requireNonNull(key).close())
+            .buildAsync();
+  }
+
+  /** Creates a cache in which a key expires five minutes after its last use. */
+  static <N> DataKeyCache<N> whileUsed(InstantSource clock) {
+    return new DataKeyCache<>(clock, Expiry.accessing((name, key) -> KEPT));
+  }
+
+  /**
+   * Returns the cached key, or loads it from {@code source}. If another thread is already loading
+   * that key, waits up to five seconds for its result, to avoid a duplicate audit record.
+   *
+   * @throws E if the source fails; the failure is not cached
+   */
+  public <E extends FailureException> DataKey get(N name, KeyLoader<E> source) throws E {
+    CompletableFuture<DataKey> own = new CompletableFuture<>();
+    @Nullable CompletableFuture<DataKey> other = keys.asMap().putIfAbsent(name, own);
+    if (other != null) {
+      Optional<DataKey> known =
+          other
+              .thenApply(key -> Optional.ofNullable(key).flatMap(DataKey::copy))
+              .completeOnTimeout(Optional.empty(), LONGEST_WAIT_SECONDS, TimeUnit.SECONDS)
+              .join();
+      return known.isPresent() ? known.get() : renew(name, source);
+    }
+    try {
+      DataKey key = source.get();
+      own.complete(key.copy().orElseThrow());
+      return key;
+    } finally {
+      // If loading failed, completing the future with null removes it from the cache.
+      own.complete(null);
+    }
+  }
+
+  /**
+   * Loads the key again from {@code source}, and caches it. The previously cached key is wiped
+   * first.
+   *
+   * @throws E if the source fails; the old key is then no longer cached
+   */
+  public <E extends FailureException> DataKey renew(N name, KeyLoader<E> source) throws E {
+    keys.synchronous().invalidate(name);
+    DataKey key = source.get();
+    keys.put(name, CompletableFuture.completedFuture(key.copy().orElseThrow()));
+    return key;
+  }
+
+  /** Wipes expired keys. Must be called regularly, so that no key stays in memory much longer. */
+  public void dropExpired() {
+    keys.synchronous().cleanUp();
+  }
+
+  @Override
+  public void close() {
+    keys.synchronous().invalidateAll();
+  }
+}

@@ -1,0 +1,171 @@
+package io.sealift.agent.kms.local;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.kms.DoubleWrappingKms;
+import io.sealift.agent.kms.ExternalMasterKey;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.vault.VaultKey;
+import io.sealift.agent.store.ConditionalFileStorage;
+import io.sealift.agent.store.StoreException;
+import io.sealift.runtime.schedule.MonotonicClock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where a region's key ring is: in the bucket if the region has both Vault and a bucket
+ * with conditional writes, and else in its directory. Safe for use by many threads.
+ */
+public final class KeyRingLocator {
+  /**
+   * Finds the shared files of the region's store. Empty for a directory, or without conditional
+   * writes.
+   */
+  @FunctionalInterface
+  public interface SharedFilesSupplier {
+    Optional<ConditionalFileStorage> sharedFiles() throws StoreException;
+  }
+
+  private final SharedFilesSupplier store;
+  private final DirectoryKeyRingStorage directory;
+  private final KeyRingPasswords passwords;
+  private final Optional<ExternalMasterKey> outer;
+  private final InstantSource clock;
+  private volatile @Nullable KeyRingStorage files;
+
+  /** Creates the location without accessing it. The clock must be monotonic. */
+  public KeyRingLocator(
+      KeyRingSettings settings,
+      SharedFilesSupplier store,
+      MeterRegistry meters,
+      InstantSource clock) {
+    this(
+        store,
+        new DirectoryKeyRingStorage(settings.directory()),
+        new KeyRingPasswords(settings),
+        settings.vault().map(vault -> new VaultKey(vault, meters, clock)),
+        clock);
+  }
+
+  private KeyRingLocator(
+      SharedFilesSupplier store,
+      DirectoryKeyRingStorage directory,
+      KeyRingPasswords passwords,
+      Optional<ExternalMasterKey> outer,
+      InstantSource clock) {
+    this.store = store;
+    this.directory = directory;
+    this.passwords = passwords;
+    this.outer = outer;
+    this.clock = clock;
+  }
+
+  /**
+   * Returns why a region that stores its data in an S3 bucket can have only one agent. Empty if its
+   * agents can share the key ring through the bucket.
+   */
+  public static Optional<String> whyNotShared(boolean hasConditionalWrites, boolean hasVault) {
+    if (!hasConditionalWrites) {
+      return Optional.of("its S3 server does not keep the conditions of writes");
+    }
+    return hasVault
+        ? Optional.empty()
+        : Optional.of("without Vault, its key ring cannot be shared in the bucket");
+  }
+
+  /** Creates an instance that records no metrics, for use by command-line tools. */
+  public static KeyRingLocator of(KeyRingSettings settings, SharedFilesSupplier store) {
+    return new KeyRingLocator(settings, store, new SimpleMeterRegistry(), new MonotonicClock());
+  }
+
+  /** Returns the location for a local directory that holds the ring and its password. */
+  public static KeyRingLocator in(Path directory) {
+    return of(KeyRingSettings.in(directory), Optional::empty);
+  }
+
+  /**
+   * Whether all agents of the region share the ring through the bucket.
+   *
+   * @throws KmsException in an outage of the bucket
+   */
+  public boolean isInBucket() throws KmsException {
+    return files() instanceof BucketKeyRingStorage;
+  }
+
+  /**
+   * Decorates the key service so that it also encrypts with the {@link ExternalMasterKey}, if the
+   * region has one.
+   */
+  Kms protect(Kms inner) {
+    return outer.<Kms>map(key -> new DoubleWrappingKms(inner, key, clock)).orElse(inner);
+  }
+
+  synchronized KeyRingStorage files() throws KmsException {
+    KeyRingStorage found = files;
+    if (found == null) {
+      found = find();
+      files = found;
+    }
+    return found;
+  }
+
+  private KeyRingStorage find() throws KmsException {
+    Optional<BucketKeyRingStorage> bucket;
+    try {
+      bucket = store.sharedFiles().map(shared -> new BucketKeyRingStorage(shared, clock));
+    } catch (StoreException e) {
+      throw KmsException.outage(String.valueOf(e.getMessage()));
+    }
+    // If the bucket holds a Vault-protected key ring, choose the bucket even without Vault
+    // settings. The agent then fails, instead of using a stale local ring.
+    boolean hasVault =
+        outer.isPresent()
+            || (bucket.isPresent()
+                && bucket
+                    .get()
+                    .read(KeyRingStorage.RING)
+                    .filter(ring -> ExternalMasterKey.hasSealed(ring.bytes()))
+                    .isPresent());
+    return whyNotShared(bucket.isPresent(), hasVault).isEmpty() ? bucket.orElseThrow() : directory;
+  }
+
+  /** Returns the local directory, where the ring is before it moves into the bucket. */
+  KeyRingLocator local() {
+    return new KeyRingLocator(Optional::empty, directory, passwords, outer, clock);
+  }
+
+  DirectoryKeyRingStorage directory() {
+    return directory;
+  }
+
+  KeyRingPasswords passwords() {
+    return passwords;
+  }
+
+  Optional<ExternalMasterKey> outer() {
+    return outer;
+  }
+
+  @Override
+  public String toString() {
+    return Objects.requireNonNullElse(files, directory).toString();
+  }
+
+  /**
+   * Whether this key ring file may be decrypted with a password instead of Vault. Always false in a
+   * bucket, where anyone with the password from an old backup could plant a forged ring.
+   */
+  boolean takesPassword(byte[] sealed) throws KmsException {
+    return !ExternalMasterKey.hasSealed(sealed) && !isInBucket();
+  }
+
+  /** Whether a store's directory holds a key ring that was copied there from a bucket. */
+  public static boolean cameFromBucket(Path storeDirectory) {
+    return Files.isDirectory(storeDirectory.resolve(BucketKeyRingStorage.PREFIX));
+  }
+}

@@ -1,0 +1,88 @@
+package io.sealift.agent.site;
+
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.ViewMessage.ViewHead;
+import io.sealift.protocol.view.ViewMessage.ViewPage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Assembles complete views from Kafka messages: {@link ViewPage}s with the content, and a {@link
+ * ViewHead} that lists the pages. Not thread-safe.
+ */
+final class SiteViewAssembler {
+
+  private final Map<Integer, IndexedViewPage> received = new HashMap<>();
+  private Optional<ViewHead> waiting = Optional.empty();
+  private Optional<SiteView> view = Optional.empty();
+
+  /** The Kafka record keys for which the latest record needs a newer release. */
+  private final Map<String, NewerReleaseException> unusable = new HashMap<>();
+
+  void addNewer(String key, NewerReleaseException why) {
+    unusable.put(key, why);
+  }
+
+  /** Returns the error if a part of the newest view can only be read by a newer release. */
+  Optional<NewerReleaseException> newer() {
+    Stream<String> pages =
+        waiting.stream().flatMap(head -> head.pages().keySet().stream()).map(ViewPage::key);
+    return Stream.concat(Stream.of(ViewHead.KEY), pages)
+        .flatMap(key -> Stream.ofNullable(unusable.get(key)))
+        .findFirst();
+  }
+
+  void add(ViewMessage message) {
+    unusable.remove(message.key());
+    if (message instanceof ViewPage page) {
+      received.put(
+          page.number(),
+          known(page.number(), page.id())
+              .filter(own -> own.page().equals(page))
+              .orElseGet(() -> IndexedViewPage.of(page)));
+    } else if (message instanceof ViewHead head) {
+      waiting = Optional.of(head);
+    }
+  }
+
+  /**
+   * Builds the view that the last received {@link ViewHead} describes, unless a page is missing or
+   * the current view is newer. Returns the newest complete view.
+   */
+  Optional<SiteView> assemble() {
+    waiting
+        .filter(head -> view.filter(own -> head.isOlderThan(own.head())).isEmpty())
+        .ifPresent(this::apply);
+    return view;
+  }
+
+  private void apply(ViewHead head) {
+    Map<Integer, IndexedViewPage> pages = new HashMap<>();
+    head.pages()
+        .forEach((number, id) -> known(number, id).ifPresent(page -> pages.put(number, page)));
+    if (pages.size() == head.pages().size()) {
+      view = Optional.of(new SiteView(head, pages));
+      waiting = Optional.empty();
+    }
+  }
+
+  /** Continues from a saved view, unless there is a view already. */
+  void restore(SiteView saved) {
+    view = view.or(() -> Optional.of(saved));
+  }
+
+  Optional<SiteView> view() {
+    return view;
+  }
+
+  private Optional<IndexedViewPage> known(int number, String id) {
+    return Stream.concat(
+            Stream.ofNullable(received.get(number)),
+            view.map(own -> own.pages().get(number)).stream())
+        .filter(each -> each.page().id().equals(id))
+        .findFirst();
+  }
+}

@@ -1,0 +1,69 @@
+package io.sealift.agent.site;
+
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.view.ViewMessage;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the messages of a region's view topic. If the topic is lost, the last view stays. */
+final class SiteViewListener implements RecordHandler {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(SiteViewListener.class);
+
+  private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.lenient(ViewMessage.class);
+  private final SiteViewAssembler assembler = new SiteViewAssembler();
+  private final HostAuthorizer access;
+  private final Runnable report;
+  private boolean isCaughtUp;
+  volatile Consumer<ViewMessage> observer = message -> {};
+
+  /** {@code report} runs after each new view. It must not wait. */
+  SiteViewListener(HostAuthorizer access, Runnable report) {
+    this.access = access;
+    this.report = report;
+  }
+
+  synchronized void restore(SiteView saved) {
+    assembler.restore(saved);
+    assembler.view().ifPresent(access::serve);
+  }
+
+  @Override
+  public synchronized void handle(ConsumerRecord<String, byte[]> record) {
+    try {
+      ViewMessage message = codec.decode(Objects.requireNonNullElse(record.value(), new byte[0]));
+      assembler.add(message);
+      observer.accept(message);
+    } catch (MessageFormatException e) {
+      e.newer().ifPresent(why -> assembler.addNewer(String.valueOf(record.key()), why));
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
+    }
+    // Apply a view only after reading the topic to its end, because earlier records may describe a
+    // stale view that compaction has not removed yet.
+    if (isCaughtUp) {
+      apply();
+    }
+  }
+
+  @Override
+  public synchronized void caughtUp() {
+    isCaughtUp = true;
+    apply();
+    access.caughtUp();
+  }
+
+  private void apply() {
+    Optional<SiteView> view = assembler.assemble();
+    if (!view.equals(access.view())) {
+      view.ifPresent(access::serve);
+      report.run();
+    }
+    access.refuseAll(assembler.newer());
+  }
+}

@@ -1,0 +1,112 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoredFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A segment object in a bucket, buffered on local disk for many roughly sequential reads. A single
+ * S3 request streams it into a scratch file, as far as readers need it. Thread-safe.
+ */
+final class DiskBufferedObject implements StoredFile {
+  private static final int PIECE_BYTES = 64 << 10;
+
+  /**
+   * The largest forward gap between two reads, in pieces of 64 KiB, that is downloaded to keep
+   * using the same S3 request. A larger gap starts a new request.
+   */
+  private static final int MAX_GAP_PIECES = 256;
+
+  private final StoredFile source;
+  private final FileChannel file;
+  private final BitSet present = new BitSet();
+  private int next;
+
+  /**
+   * Whether any read has seeked backwards. Once set, the download no longer skips ahead, because
+   * two readers at distant offsets would cause a new S3 request for each read.
+   */
+  private boolean wentBack;
+
+  private volatile @Nullable StoreException failure;
+
+  DiskBufferedObject(StoredFile source, FileChannel file) {
+    this.source = source;
+    this.file = file;
+  }
+
+  @Override
+  public long lengthBytes() {
+    return source.lengthBytes();
+  }
+
+  /**
+   * Whether a read from the bucket has failed. All later reads then fail at once, instead of each
+   * waiting for a timeout.
+   */
+  boolean hasFailed() {
+    return failure != null;
+  }
+
+  @Override
+  public synchronized void read(ByteBuffer target, long position) throws StoreException {
+    StoreException earlier = failure;
+    if (earlier != null) {
+      throw new StoreException(earlier.code(), String.valueOf(earlier.getMessage()), earlier);
+    }
+    long end = position + target.remaining();
+    try {
+      if (end > lengthBytes() || !readBuffered(target, end)) {
+        source.read(target, end - target.remaining());
+      }
+    } catch (StoreException e) {
+      failure = Thread.currentThread().isInterrupted() ? null : e;
+      throw e;
+    }
+  }
+
+  /**
+   * Fills the buffer from the scratch file, after downloading missing bytes into it. Returns false
+   * if the scratch file fails, so that the caller can read from the bucket directly.
+   */
+  private boolean readBuffered(ByteBuffer target, long end) throws StoreException {
+    try {
+      int wanted = present.nextClearBit((int) ((end - target.remaining()) / PIECE_BYTES));
+      if ((long) wanted * PIECE_BYTES < end) {
+        wentBack |= wanted < next;
+        boolean continues = wanted >= next && (wentBack || wanted - next <= MAX_GAP_PIECES);
+        receive(continues ? next : wanted, end);
+      }
+      while (target.hasRemaining()) {
+        if (file.read(target, end - target.remaining()) < 0) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private void receive(int firstPiece, long end) throws IOException, StoreException {
+    ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+    for (next = firstPiece; (long) next * PIECE_BYTES < end; next++) {
+      long start = (long) next * PIECE_BYTES;
+      source.read(piece.clear().limit((int) Math.min(PIECE_BYTES, lengthBytes() - start)), start);
+      for (piece.flip(); piece.hasRemaining(); ) {
+        file.write(piece, start + piece.position());
+      }
+      present.set(next);
+    }
+  }
+
+  @Override
+  public void close() {
+    source.close();
+    ScratchSpace.delete(file);
+  }
+}
