@@ -76,10 +76,8 @@ public final class ApiClient {
   }
 
   /**
-   * Creates an interactive client. Until a coordinator has answered once, a call ends within 4
-   * seconds with {@link NoCoordinatorException}.
-   *
-   * @param notes receives a line when the coordinator goes away, and one when it is back
+   * Creates an interactive client, which reports outages to {@code notes}. Until a coordinator has
+   * answered once, a call ends within 4 seconds with {@link NoCoordinatorException}.
    */
   public ApiClient(ClientSettings settings, Duration timeout, Consumer<String> notes) {
     this(

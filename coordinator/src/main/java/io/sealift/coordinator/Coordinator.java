@@ -181,10 +181,8 @@ public final class Coordinator implements AutoCloseable {
     announcer.stopWhen(() -> engine.failure().isPresent());
     announcer.publishAddresses(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine));
-    opened(
-        agents
-            .diagnoses()
-            .persistIn(new CoordinatorDataDirectory(settings.dataDirectory()).diagnoses()));
+    var files = new CoordinatorDataDirectory(settings.dataDirectory());
+    opened(agents.diagnoses().persistIn(files.diagnoses()));
     var listener = new AgentRegistrationListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();

@@ -150,8 +150,7 @@ final class AgentServices implements AutoCloseable {
         (id, segment) ->
             reporter.sendBestEffort(
                 new DamageSuspected(settings.agentId(), settings.region(), id, segment));
-    CommittedSnapshots snapshots =
-        new CommittedSnapshots(settings.region(), store, keys, suspicions);
+    var snapshots = new CommittedSnapshots(settings.region(), store, keys, suspicions);
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
     UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
@@ -190,8 +189,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   private SourceRegionClients otherRegions() {
-    SourceControlPortClient client =
-        new SourceControlPortClient(signer, grantKeys, certificate.keyManagers());
+    var client = new SourceControlPortClient(signer, grantKeys, certificate.keyManagers());
     SourceDataKeyProvider granted = new SourceDataKeyProvider(sources, client, grantedKeys);
     return new SourceRegionClients(
         sources, granted, new SourceManifestCache(sources, client), client, blockClient, links);

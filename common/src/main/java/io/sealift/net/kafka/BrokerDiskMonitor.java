@@ -28,13 +28,13 @@ public final class BrokerDiskMonitor implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long MEBIBYTE = 1 << 20;
 
-  private final ClockJumpSafeKafkaClient<Admin> admin;
+  private final ClockStepSafeKafkaClient<Admin> admin;
   private final long reserveBytes;
   private final BackgroundScheduler repeating = new BackgroundScheduler("broker-disks");
   private volatile Map<Integer, Long> freeBytes = Map.of();
 
   private BrokerDiskMonitor(KafkaSettings settings, long reserveBytes) {
-    this.admin = ClockJumpSafeKafkaClient.admin(settings.admin(TIMEOUT));
+    this.admin = ClockStepSafeKafkaClient.admin(settings.admin(TIMEOUT));
     this.reserveBytes = reserveBytes;
   }
 

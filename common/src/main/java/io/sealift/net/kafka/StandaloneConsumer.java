@@ -11,7 +11,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
  * Other consumers wait for the current fetch, which takes half a second if there are no records.
  */
 public final class StandaloneConsumer extends KafkaConsumer<String, byte[]> {
-  private final ConsumerClockJumpGuard clock = new ConsumerClockJumpGuard(this::wakeup);
+  private final ConsumerClockStepGuard clock = new ConsumerClockStepGuard(this::wakeup);
 
   public StandaloneConsumer(Map<String, Object> properties) {
     super(properties);

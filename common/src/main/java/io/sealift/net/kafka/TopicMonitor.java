@@ -52,7 +52,7 @@ public final class TopicMonitor implements AutoCloseable {
   private final Consumer<String> recreated;
   private final Map<String, Uuid> ids = new HashMap<>();
   private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
-  private final ClockJumpSafeKafkaClient<Admin> admin;
+  private final ClockStepSafeKafkaClient<Admin> admin;
   private final BackgroundScheduler repeating = new BackgroundScheduler("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
   private int skipped;
@@ -67,7 +67,7 @@ public final class TopicMonitor implements AutoCloseable {
     this.health = health;
     this.wanted = wanted;
     this.recreated = recreated;
-    this.admin = ClockJumpSafeKafkaClient.admin(settings.admin(TIMEOUT));
+    this.admin = ClockStepSafeKafkaClient.admin(settings.admin(TIMEOUT));
   }
 
   /**

@@ -72,6 +72,8 @@ final class TestMessages {
           Optional.empty(),
           0);
 
+  private static final UntrustedText BAD_BLOCK = new UntrustedText("block 3 does not open");
+
   private TestMessages() {}
 
   static List<TaskMessage> tasks() {
@@ -142,9 +144,7 @@ final class TestMessages {
             AGENT,
             72,
             37_748_736,
-            List.of(
-                new SnapshotVerificationProblem(
-                    SNAPSHOT, true, new UntrustedText("block 3 does not open")))),
+            List.of(new SnapshotVerificationProblem(SNAPSHOT, true, BAD_BLOCK))),
         new ReportMessage.DamageSuspected(AGENT, SOUTH, SNAPSHOT, 3),
         new ReportMessage.KeyChanged(HEAD, ATTEMPT, AGENT, DESCRIBED),
         new ReportMessage.StoreInventory(AGENT, SOUTH, List.of(SNAPSHOT)),

@@ -5,7 +5,7 @@ import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.EngineGeneration;
-import io.sealift.net.kafka.ConsumerClockJumpGuard;
+import io.sealift.net.kafka.ConsumerClockStepGuard;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.StalledFetchDetector;
@@ -176,7 +176,7 @@ public final class DecisionEngine implements AutoCloseable {
     while (!isClosing() && failure == null) {
       try (KafkaConsumer<String, byte[]> consumer =
               new KafkaConsumer<>(topics().consumer(settings, member));
-          ConsumerClockJumpGuard waits = new ConsumerClockJumpGuard(consumer::wakeup)) {
+          ConsumerClockStepGuard waits = new ConsumerClockStepGuard(consumer::wakeup)) {
         polling = consumer;
         new ConsumerSession(consumer, waits).run();
       } catch (FencedInstanceIdException e) {
@@ -253,7 +253,7 @@ public final class DecisionEngine implements AutoCloseable {
    */
   private final class ConsumerSession implements ConsumerRebalanceListener {
     private final KafkaConsumer<String, byte[]> consumer;
-    private final ConsumerClockJumpGuard waits;
+    private final ConsumerClockStepGuard waits;
     private @Nullable EngineOwnerSession ownership;
     private boolean assigned;
     private long regionChanges = -1;
@@ -262,7 +262,7 @@ public final class DecisionEngine implements AutoCloseable {
     private long claimedAtNanos;
     private long polledAtNanos = System.nanoTime();
 
-    ConsumerSession(KafkaConsumer<String, byte[]> consumer, ConsumerClockJumpGuard waits) {
+    ConsumerSession(KafkaConsumer<String, byte[]> consumer, ConsumerClockStepGuard waits) {
       this.consumer = consumer;
       this.waits = waits;
     }

@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
+import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
@@ -49,7 +49,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
   private final Map<String, CompletableFuture<CommandOutcome>> waiting = new ConcurrentHashMap<>();
   private final CommandDeadline deadline = new CommandDeadline();
-  private final ClockJumpSafeKafkaClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte @Nullable []>> producer;
   // The producer blocks while it has no metadata, so it must not run on an event loop.
   private final ExecutorService sending =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "command-sender"));
@@ -61,7 +61,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, HANDOVER.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
-    this.producer = ClockJumpSafeKafkaClient.producer(properties);
+    this.producer = ClockStepSafeKafkaClient.producer(properties);
     this.ids = ids;
   }
 

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
+import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.BackgroundScheduler;
@@ -40,13 +40,13 @@ public final class TaskLagMonitor implements AutoCloseable {
   private final Map<RegionId, Long> lags = new ConcurrentHashMap<>();
   private final Supplier<Set<RegionId>> regions;
   private final MultiGauge gauges;
-  private final ClockJumpSafeKafkaClient<Admin> admin;
+  private final ClockStepSafeKafkaClient<Admin> admin;
   private final BackgroundScheduler repeating = new BackgroundScheduler("task-lag");
 
   private TaskLagMonitor(
       KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
     this.regions = regions;
-    this.admin = ClockJumpSafeKafkaClient.admin(settings.admin());
+    this.admin = ClockStepSafeKafkaClient.admin(settings.admin());
     this.gauges = MultiGauge.builder(MetricNames.TASK_LAG).register(meters);
   }
 

@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
+import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicReader;
@@ -54,7 +54,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final ClockJumpSafeKafkaClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte @Nullable []>> producer;
   private final Supplier<TicketKey> ticketKey;
   private final ExpiredDirectiveFinder leftovers;
   private final AgentAddressPublisher addresses = new AgentAddressPublisher(this::send);
@@ -70,7 +70,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) TIMEOUT_MILLIS);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
-    this.producer = ClockJumpSafeKafkaClient.producer(properties);
+    this.producer = ClockStepSafeKafkaClient.producer(properties);
     this.ticketKey = ticketKey;
     this.leftovers = new ExpiredDirectiveFinder(ticketKey.get().key(), clock);
     this.readers =

@@ -6,7 +6,7 @@ import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.model.IdSource;
-import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
+import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicReader;
@@ -53,7 +53,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
   private final Map<String, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
-  private final ClockJumpSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
   // The producer blocks while it has no metadata, so it must not run on a thread that serves
   // requests.
   private final ThreadPoolExecutor sending =
@@ -79,7 +79,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis() / 2);
 
-    this.producer = ClockJumpSafeKafkaClient.producer(properties);
+    this.producer = ClockStepSafeKafkaClient.producer(properties);
     this.reader =
         TopicReader.following(
             Optional.of(clock.instant().minus(STILL_COUNTS)),

@@ -240,10 +240,7 @@ public final class ImportVersionMatcher {
     return image.isBeingCreated() && image.onlyClaimsDigest();
   }
 
-  /**
-   * Whether the request can resume this running import. A seed import can be resumed even with a
-   * different label or file.
-   */
+  /** Whether the request can resume this import. For a seed, the label and file may differ. */
   private boolean canContinue(Image image, Optional<SeedImport> seed) {
     Version version = Version.of(state, image.version());
     boolean fills = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
@@ -389,10 +386,7 @@ public final class ImportVersionMatcher {
         Optional.empty());
   }
 
-  /**
-   * Returns the unfinished imports of this image name in the region, except the import of version
-   * {@code own}.
-   */
+  /** Returns this name's unfinished imports in the region, except that of version {@code own}. */
   public List<UnfinishedImport> unfinished(Optional<VersionId> own) {
     return named
         .newestFirst()

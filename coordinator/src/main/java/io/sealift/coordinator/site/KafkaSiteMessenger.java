@@ -8,7 +8,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
+import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
@@ -52,7 +52,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
   private final BackgroundScheduler thread = new BackgroundScheduler("site-views");
   private final BackgroundScheduler calling = new BackgroundScheduler("roll-calls");
-  private final ClockJumpSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
   private final JournalFollower followed;
   private final DecisionEngine engine;
 
@@ -60,7 +60,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
     Map<String, Object> properties = kafka.producer();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
-    this.producer = ClockJumpSafeKafkaClient.producer(properties);
+    this.producer = ClockStepSafeKafkaClient.producer(properties);
     this.followed = followed;
     this.engine = engine;
   }

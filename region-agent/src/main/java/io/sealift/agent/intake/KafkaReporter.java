@@ -5,7 +5,7 @@ import io.sealift.agent.attempt.Reporter;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.ClockJumpSafeKafkaClient;
+import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
@@ -53,7 +53,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private final String reportsTopic;
   private final String agentsTopic;
 
-  private final ClockJumpSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
 
   public KafkaReporter(KafkaSettings kafka, RegionId region) {
     this(kafka, region, IdleState.REST_AFTER);
@@ -75,7 +75,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     // triggers a metadata refresh.
     properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
     properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
-    this.producer = ClockJumpSafeKafkaClient.lazyProducer(properties);
+    this.producer = ClockStepSafeKafkaClient.lazyProducer(properties);
   }
 
   /** Returns the agent's idle state. A report about work, or a failed send, wakes the agent. */

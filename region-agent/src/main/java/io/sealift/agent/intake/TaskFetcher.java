@@ -1,6 +1,6 @@
 package io.sealift.agent.intake;
 
-import io.sealift.net.kafka.ConsumerClockJumpGuard;
+import io.sealift.net.kafka.ConsumerClockStepGuard;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import java.time.Duration;
@@ -135,7 +135,7 @@ public final class TaskFetcher implements Runnable {
     }
     isTopicNew = false;
     try (KafkaShareConsumer<String, byte[]> consumer = new KafkaShareConsumer<>(properties());
-        ConsumerClockJumpGuard clock = new ConsumerClockJumpGuard(consumer::wakeup)) {
+        ConsumerClockStepGuard clock = new ConsumerClockStepGuard(consumer::wakeup)) {
       consumer.setAcknowledgementCommitCallback((records, problem) -> logFailure(problem));
       consumer.subscribe(List.of(group.topic()));
       BrokerReachability brokers = new BrokerReachability(consumer);

@@ -48,7 +48,7 @@ final class ProgramSurface {
     for (Map.Entry<String, String> output :
         Map.of(
                 "error", "cli.terminal.CommandOutput$ErrorFields",
-                "sites behind", "cli.command.SiteSyncBarrier$LaggingSite",
+                "sites behind", "cli.command.SiteSyncWaiter$LaggingSite",
                 "sealift image import", "cli.command.image.ImportResult",
                 "sealift disk", "cli.command.vm.VmDiskPrinter$Result")
             .entrySet()) {

@@ -5,11 +5,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.WakeupException;
 
 /**
- * Wakes a Kafka consumer when the {@link ClockJumpDetector} sees the clock step back, because its
+ * Wakes a Kafka consumer when the {@link ClockStepDetector} sees the clock step back, because its
  * poll would last as long as the step. Each consumer needs a separate guard.
  */
-public final class ConsumerClockJumpGuard implements AutoCloseable {
-  private final ClockJumpDetector wall;
+public final class ConsumerClockStepGuard implements AutoCloseable {
+  private final ClockStepDetector wall;
   private final Runnable wakeup;
   private final int stepsBefore;
 
@@ -18,11 +18,11 @@ public final class ConsumerClockJumpGuard implements AutoCloseable {
    *
    * @param wakeup ends the consumer's current or next call with a {@link WakeupException}
    */
-  public ConsumerClockJumpGuard(Runnable wakeup) {
-    this(wakeup, ClockJumpDetector.SYSTEM);
+  public ConsumerClockStepGuard(Runnable wakeup) {
+    this(wakeup, ClockStepDetector.SYSTEM);
   }
 
-  ConsumerClockJumpGuard(Runnable wakeup, ClockJumpDetector wall) {
+  ConsumerClockStepGuard(Runnable wakeup, ClockStepDetector wall) {
     this.wall = wall;
     this.wakeup = wakeup;
     this.stepsBefore = wall.stepsBack();

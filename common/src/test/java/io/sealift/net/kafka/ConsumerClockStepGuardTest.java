@@ -12,12 +12,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.junit.jupiter.api.Test;
 
-final class ConsumerClockJumpGuardTest {
+final class ConsumerClockStepGuardTest {
   private Duration ahead = Duration.ZERO;
-  private final ClockJumpDetector wall = new ClockJumpDetector(() -> Instant.now().plus(ahead));
+  private final ClockStepDetector wall = new ClockStepDetector(() -> Instant.now().plus(ahead));
   private final AtomicBoolean woken = new AtomicBoolean();
-  private final ConsumerClockJumpGuard clock =
-      new ConsumerClockJumpGuard(() -> woken.set(true), wall);
+  private final ConsumerClockStepGuard clock =
+      new ConsumerClockStepGuard(() -> woken.set(true), wall);
 
   private void step(Duration ahead) {
     this.ahead = ahead;
@@ -60,7 +60,7 @@ final class ConsumerClockJumpGuardTest {
     step(Duration.ZERO);
 
     assertThatThrownBy(() -> clock.poll(() -> "records")).hasMessageContaining("went back");
-    assertThat(new ConsumerClockJumpGuard(() -> {}, wall).poll(() -> "new")).isEqualTo("new");
+    assertThat(new ConsumerClockStepGuard(() -> {}, wall).poll(() -> "new")).isEqualTo("new");
   }
 
   @Test
@@ -79,8 +79,8 @@ final class ConsumerClockJumpGuardTest {
   @Test
   void aClientIsReplacedAfterAStepBackAndNotOtherwise() {
     List<String> closed = new ArrayList<>();
-    ClockJumpSafeKafkaClient<String> client =
-        new ClockJumpSafeKafkaClient<>(
+    ClockStepSafeKafkaClient<String> client =
+        new ClockStepSafeKafkaClient<>(
             () -> "client " + closed.size(), (old, timeout) -> closed.add(old), wall);
 
     step(Duration.ofHours(1));

@@ -15,14 +15,14 @@ import org.slf4j.LoggerFactory;
  * to measure their waits. After a step back by an hour, a poll of 100 ms takes an hour, and so does
  * the next connection. The only remedy is to replace the Kafka client.
  */
-final class ClockJumpDetector {
-  private static final Logger LOGGER = LoggerFactory.getLogger(ClockJumpDetector.class);
+final class ClockStepDetector {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClockStepDetector.class);
 
   // Declared before SYSTEM, whose initializer reads it.
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   /** The shared detector that watches this machine's system clock. */
-  static final ClockJumpDetector SYSTEM = watched();
+  static final ClockStepDetector SYSTEM = watched();
 
   private static final long TOLERANCE_MILLIS = 1_000;
 
@@ -34,13 +34,13 @@ final class ClockJumpDetector {
   // milliseconds. Used only by the thread that calls check().
   private long highestLead;
 
-  ClockJumpDetector(InstantSource source) {
+  ClockStepDetector(InstantSource source) {
     this.source = source;
     this.highestLead = lead();
   }
 
-  private static ClockJumpDetector watched() {
-    ClockJumpDetector clock = new ClockJumpDetector(InstantSource.system());
+  private static ClockStepDetector watched() {
+    ClockStepDetector clock = new ClockStepDetector(InstantSource.system());
     new BackgroundScheduler("wall-clock").repeat(Duration.ZERO, LOOK, clock::check);
     return clock;
   }

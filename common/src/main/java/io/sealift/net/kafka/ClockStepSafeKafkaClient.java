@@ -12,20 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Kafka client that is replaced when the {@link ClockJumpDetector} sees the clock step back.
+ * A Kafka client that is replaced when the {@link ClockStepDetector} sees the clock step back.
  * Unfinished work of the old client fails at once. Safe for use by many threads.
  */
-public final class ClockJumpSafeKafkaClient<C> {
-  private static final Logger LOGGER = LoggerFactory.getLogger(ClockJumpSafeKafkaClient.class);
+public final class ClockStepSafeKafkaClient<C> {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClockStepSafeKafkaClient.class);
 
   private final Supplier<C> maker;
   private final BiConsumer<C, Duration> closer;
-  private final ClockJumpDetector wall;
+  private final ClockStepDetector wall;
   private final Runnable alarm = this::discard;
   private @Nullable C client;
 
-  ClockJumpSafeKafkaClient(
-      Supplier<C> maker, BiConsumer<C, Duration> closer, ClockJumpDetector wall) {
+  ClockStepSafeKafkaClient(
+      Supplier<C> maker, BiConsumer<C, Duration> closer, ClockStepDetector wall) {
     this.maker = maker;
     this.closer = closer;
     this.wall = wall;
@@ -34,8 +34,8 @@ public final class ClockJumpSafeKafkaClient<C> {
 
   /** A producer with these properties, which must not be transactional. */
   public static <V extends @Nullable Object>
-      ClockJumpSafeKafkaClient<KafkaProducer<String, V>> producer(Map<String, Object> properties) {
-    ClockJumpSafeKafkaClient<KafkaProducer<String, V>> producer = lazyProducer(properties);
+      ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer(Map<String, Object> properties) {
+    ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer = lazyProducer(properties);
     var unused = producer.get();
     return producer;
   }
@@ -45,15 +45,15 @@ public final class ClockJumpSafeKafkaClient<C> {
    * need not resolve before then.
    */
   public static <V extends @Nullable Object>
-      ClockJumpSafeKafkaClient<KafkaProducer<String, V>> lazyProducer(
+      ClockStepSafeKafkaClient<KafkaProducer<String, V>> lazyProducer(
           Map<String, Object> properties) {
-    return new ClockJumpSafeKafkaClient<>(
-        () -> new KafkaProducer<>(properties), KafkaProducer::close, ClockJumpDetector.SYSTEM);
+    return new ClockStepSafeKafkaClient<>(
+        () -> new KafkaProducer<>(properties), KafkaProducer::close, ClockStepDetector.SYSTEM);
   }
 
-  public static ClockJumpSafeKafkaClient<Admin> admin(Map<String, Object> properties) {
-    return new ClockJumpSafeKafkaClient<>(
-        () -> Admin.create(properties), Admin::close, ClockJumpDetector.SYSTEM);
+  public static ClockStepSafeKafkaClient<Admin> admin(Map<String, Object> properties) {
+    return new ClockStepSafeKafkaClient<>(
+        () -> Admin.create(properties), Admin::close, ClockStepDetector.SYSTEM);
   }
 
   /**
