@@ -100,8 +100,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Gives a joining machine a {@code pull} access key, reusing its earlier key if that still has
-   * the same rights. The machine need not prove that it owns the earlier key, because no secret is
+   * Gives a joining machine a {@code pull} access key, reusing its earlier key if that key belongs to this region, is enabled, and expires no sooner than a new one would. The machine need not prove that it owns the earlier key, because no secret is
    * returned for it. The result's subject is the key's id.
    *
    * @param expiresAt the new key's expiry, taken from the access key that created the join token
