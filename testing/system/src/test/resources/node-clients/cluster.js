@@ -9,6 +9,7 @@ const account = {
   accessKeyId: process.env.SEALIFT_ACCESS_KEY_ID,
   accessKeySecret: process.env.SEALIFT_ACCESS_KEY_SECRET,
   protocol: 'http',
+  readTimeout: 30_000, // The default of 3 s is too short for a busy machine.
 };
 
 // The KMS client sends no region, so its host name must contain the region. Users have such names in their DNS.

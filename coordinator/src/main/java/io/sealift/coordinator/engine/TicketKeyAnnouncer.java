@@ -132,10 +132,10 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     try {
       producer.get().send(record).get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | KafkaException e) {
-      throw new IOException("cannot announce the ticket key on " + Topics.DIRECTIVES, e);
+      throw new IOException("cannot publish a directive on " + Topics.DIRECTIVES, e);
     } catch (TimeoutException e) {
       throw new IOException(
-          "Kafka did not accept the ticket key on %s within %d ms"
+          "Kafka did not accept a directive on %s within %d ms"
               .formatted(Topics.DIRECTIVES, TIMEOUT_MILLIS),
           e);
     }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.alibaba.kms;
 
+import io.sealift.coordinator.http.RequestPipeline;
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
@@ -174,7 +175,7 @@ public record KmsActionContext(
 
   private static Operation ended(@Nullable Operation operation, @Nullable Throwable problem) {
     if (operation == null) {
-      throw problem instanceof TimeoutException
+      throw RequestPipeline.unwrap(problem) instanceof TimeoutException
           ? new RpcException(
               503, "ServiceUnavailableTemporary", "The region's agents have not answered yet.")
           : new CompletionException(problem);
