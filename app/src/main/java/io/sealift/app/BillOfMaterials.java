@@ -17,9 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
-/**
- * Completes Maven's {@code bom.json} from {@code THIRD-PARTY.txt}, so that the two always agree.
- * The build runs it, and fails unless the list names exactly the libraries of the program.
+/** A build step that adds the licences from {@code THIRD-PARTY.txt} to Maven's software bill of materials, {@code bom.json}, so that the two agree. Fails unless {@code THIRD-PARTY.txt} lists exactly the libraries that Sealift ships.
  */
 final class BillOfMaterials {
   private final ThirdPartyLicenceList list;
@@ -89,7 +87,7 @@ final class BillOfMaterials {
 
   private void complete(ObjectNode library, Component named) {
     String jar = library.path("name").asText();
-    // Maven gives no id to a licence whose name it does not recognize.
+    // Maven's licence ids for this jar. Empty if it recognized none, which skips the comparison.
     List<String> offered = library.path("licenses").findValuesAsText("id");
     if (!offered.isEmpty() && !offered.contains(named.licence())) {
       mistakes.add(jar + " is under " + String.join(" or ", offered) + ", not " + named.licence());

@@ -47,8 +47,7 @@ final class ClassTraining {
   private static final List<String> COMMANDS =
       List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
 
-  /**
-   * Matches the classes that the training does not reach, and that are therefore loaded by name.
+  /** Matches the class files that the training loads explicitly. Real commands need them in the JVM's class data sharing archive, but the training's commands do not reach them.
    */
   private static final String FURTHER_CLASSES =
       "io/sealift/(model|protocol/(api|view)|security/cipher|blocks/\\w+|net/http|client/(disk|site|transfer))/[\\w$]+\\.class";
@@ -202,7 +201,7 @@ final class ClassTraining {
         }
       }
     } catch (IOException e) {
-      // The connection was closed. The command's exit code shows a failure.
+      // Ignore a broken connection: if it matters, the training command that used it fails.
     }
   }
 }

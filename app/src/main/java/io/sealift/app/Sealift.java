@@ -36,7 +36,7 @@ public final class Sealift {
     }
     String temporary = System.getProperty("sealift.private.tmpdir");
     if (temporary != null) {
-      // deleteOnExit runs in reverse order, so files that libraries add later are deleted first.
+      // Register the directory first: deleteOnExit runs in reverse, so its files go before it.
       new File(temporary).deleteOnExit();
     }
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.

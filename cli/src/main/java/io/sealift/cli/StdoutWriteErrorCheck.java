@@ -32,7 +32,7 @@ final class StdoutWriteErrorCheck implements CommandLine.IExecutionStrategy {
   /** Finds out why standard output fails, by writing to it again. The first error was swallowed. */
   private static String reason() {
     try {
-      // Not closed: the process still owns standard output.
+      // Leave this stream open, because closing it would close the process's standard output.
       new FileOutputStream(FileDescriptor.out).write('\n');
       return "unknown reason";
     } catch (IOException e) {

@@ -48,7 +48,7 @@ import javax.net.ssl.SSLSocketFactory;
 public final class ApiClient {
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
-  /** The retry at which the user is shown why the coordinator keeps refusing. */
+  /** After this many attempts at a request, the user is told why the coordinator refuses it. */
   private static final int NOTED_ATTEMPT = 6;
 
   private static final int UNAUTHORIZED = 401;
@@ -89,7 +89,7 @@ public final class ApiClient {
         () -> false);
   }
 
-  /** Creates a client for the paths that need no access key. */
+  /** Creates a client without an access key, for API endpoints that need no authentication. */
   public static ApiClient anonymous(
       URI endpoint, Optional<SSLSocketFactory> trust, Duration timeout) {
     return new ApiClient(
@@ -131,7 +131,7 @@ public final class ApiClient {
     return new ApiClient(settings, trust, longer, outage, proxies, isStopped);
   }
 
-  /** Returns a client that sends nothing to a stopped cluster, whose port an attacker may hold. */
+  /** Returns a copy that fails calls while {@code stopped}: an attacker may hold the port. */
   public ApiClient unless(BooleanSupplier stopped) {
     return new ApiClient(settings, trust, timeout, outage, proxies, stopped);
   }
@@ -213,7 +213,7 @@ public final class ApiClient {
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
-        // On first contact, briefly retry outage responses: the coordinator may be starting.
+        // Decide whether to retry. A coordinator not yet reached gets a short time to start up.
         boolean away =
             e instanceof RestFailure refusal
                 ? passing(refusal, attempt)
@@ -231,8 +231,8 @@ public final class ApiClient {
     }
   }
 
-  // Whether an error response is transient. A 401 on the first attempt is retried, because the
-  // coordinator may have mistaken an automatic resend for a replay attack.
+  // Whether to retry after this error response. A 401 is retried once: the HTTP client may have
+  // resent the signed request by itself, which the coordinator rejects as a replay attack.
   private static boolean passing(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
@@ -289,7 +289,7 @@ public final class ApiClient {
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {
       outage.reached();
-      // Our nonce was fresh, so NONCE_USED means that an automatic resend duplicated the request.
+      // Each call has a new nonce. If it is used up, the HTTP client sent the request twice.
       if (refusal.is(RefusalReason.NONCE_USED)) {
         throw unreachable(
             "the connection broke; check whether the request was carried out", refusal);

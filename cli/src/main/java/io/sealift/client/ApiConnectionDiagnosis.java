@@ -15,9 +15,7 @@ import java.util.Optional;
 public final class ApiConnectionDiagnosis {
   private ApiConnectionDiagnosis() {}
 
-  /**
-   * Diagnoses a failed connection. This is slow, so only setup commands use it. It sends no secret,
-   * and so trusts any certificate.
+  /** Probes the network path to {@code api} to explain {@code failure}, a failed connection. Returns normally if it finds no fault. This is slow, so only setup commands use it. The probe sends no secret, so it can accept any certificate.
    *
    * @throws NoCoordinatorException if it finds a fault in the network path
    */

@@ -65,7 +65,7 @@ public record BackupDownloader(
     return this;
   }
 
-  /** Returns the backups of a region, or of the head office. */
+  /** Returns the backups of {@code region}, or those of the head office if it is empty. */
   public Stream<BackupFileJson> ofMachine(Optional<RegionId> region) {
     return files.stream().filter(file -> file.region().equals(region));
   }

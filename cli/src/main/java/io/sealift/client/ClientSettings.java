@@ -37,9 +37,7 @@ public record ClientSettings(
    */
   private static final String INLINE = "base64:";
 
-  /**
-   * The API paths that take the {@code account} parameter. All others are global, or concern the
-   * caller's access key.
+  /** Matches the API paths on which an administrator can act for another account, with the query parameter {@code account}. All others are cluster-wide, or concern the caller's access key.
    */
   private static final Pattern PATHS_OF_ACCOUNTS =
       Pattern.compile("/v1/(images|names|versions|lookup|jobs|operations|keys)(/.*)?");

@@ -79,9 +79,7 @@ public final class ClusterFinder {
       Optional<Path> trial,
       BooleanSupplier isStopped) {}
 
-  /**
-   * A cluster's variables and their source. {@code directory} is present if the address is that of
-   * a trial cluster.
+  /** The {@code SEALIFT_*} variables that give a cluster's address and access key, and where they were found. {@code directory} is the trial cluster's directory, if the address came from one.
    */
   private record Variables(
       Map<String, String> values,

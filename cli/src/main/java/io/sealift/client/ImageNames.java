@@ -3,7 +3,7 @@ package io.sealift.client;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.JobJson;
 
-/** The names of images and their disks, as users type them. */
+/** Formats the names of images and disk files, such as {@code web:7} or {@code web-disk1}. */
 public final class ImageNames {
   private ImageNames() {}
 
@@ -29,8 +29,8 @@ public final class ImageNames {
    * image.
    */
   public static String name(ImageJson image) {
-    // Prefix the owner if the image belongs to another account. An empty key name shows that,
-    // because only the owner sees the key.
+    // Prefix the owner if the image belongs to another account. The API sends the name of the
+    // encryption key only to the owner, so a missing name identifies such an image.
     return (image.keyName().isEmpty() ? image.owner() + "/" : "") + image.name();
   }
 }

@@ -24,14 +24,10 @@ import javax.net.ssl.SSLSocketFactory;
  * @param authorities all CA certificates that the cluster trusts, as in its {@code ca.pem}
  */
 public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> authorities) {
-  /**
-   * Fetches the server's CA certificate, checks it against the pinned fingerprint, and uses it to
-   * authenticate the server. Sends no secret.
-   *
-   * @param isPinned recognizes the authority by its fingerprint
-   * @return empty if the server belongs to another cluster
-   * @throws CommandFailure if a machine in between answers in place of the coordinator
-   */
+  /** Fetches the server's CA certificate, checks it against the pinned fingerprint, and uses it to authenticate the server. Sends no secret.
+ * @param isPinned recognizes the authority by its fingerprint
+ * @return empty if the server belongs to another cluster
+ * @throws CommandFailure if the server presents the pinned CA certificate but fails the TLS check, as a man in the middle would */
   public static Optional<PinnedCoordinatorEndpoint> at(
       URI url, Predicate<X509Certificate> isPinned, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
@@ -44,8 +40,8 @@ public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> 
     }
     ApiClient server = client(url, new ClusterSocketFactory(pinned), environment);
     try {
-      // Fetch the CA certificates again over verified TLS. They are public, so only this handshake
-      // authenticates the server.
+      // Anyone can present the public CA certificate. Repeat the request over TLS verified against
+      // that CA, which proves that the server belongs to the cluster.
       return Optional.of(new PinnedCoordinatorEndpoint(server, authoritiesOf(server)));
     } catch (IOException e) {
       if (TlsErrorClassifier.isUntrusted(e.getCause())) {

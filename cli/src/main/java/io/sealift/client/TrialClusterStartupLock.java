@@ -38,10 +38,7 @@ public final class TrialClusterStartupLock implements Closeable {
     return new TrialClusterStartupLock(directory.resolve("start.lock"), 0);
   }
 
-  /**
-   * Returns the lock that a local cluster holds while it listens on this port. While the lock is
-   * free, another local user could be listening there.
-   */
+  /** Returns the lock that a trial cluster holds while it listens on this port. If the lock is free, whatever listens on the port could be another local user's program that poses as the cluster. */
   public static TrialClusterStartupLock listening(Path directory, int port) {
     return new TrialClusterStartupLock(directory.resolve("port.lock"), port);
   }
@@ -68,7 +65,7 @@ public final class TrialClusterStartupLock implements Closeable {
     return this;
   }
 
-  /** Whether the lock file exists, which means that a cluster has used it at some time. */
+  /** Whether the lock file exists, that is, a cluster has taken this lock at least once. To learn whether the lock is held now, use {@link #isSet}. */
   public boolean isInUse() {
     return Files.isRegularFile(file);
   }

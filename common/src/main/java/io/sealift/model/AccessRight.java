@@ -4,9 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A right that work depends on: an enabled access key, an enabled key of a region, an image, or a
- * share of an image. Every ticket names the rights that it needs. If a right is withdrawn, all
- * tickets that need it become invalid.
+ * Names something that a ticket depends on: {@code access-key/ID}, {@code key/ID}, {@code image/ID} or {@code share/ID}. When such a right is withdrawn, for example by disabling the key or revoking the share, all tickets that list it become invalid.
  */
 public record AccessRight(@JsonValue String name) {
   private static final String ACCESS_KEY = "access-key/";

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names the data key of a snapshot, so that two attempts to prepare one snapshot can be told apart.
+ * Names the data key of a snapshot, because two attempts to prepare the same snapshot create different keys.
  * The id is part of the authenticated data of every block. Form: {@code c-} and up to 32 lower-case
  * letters or digits.
  */

@@ -51,9 +51,7 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
     return key;
   }
 
-  /**
-   * Takes an account record from the journal. If it contains the access key from this coordinator's
-   * key file, that key no longer needs to be added.
+  /** Called for each account record read from the journal. Once a record contains the access key from this coordinator's key file, this class stops adding that key to the account.
    */
   synchronized void seen(Account account) {
     if (account.accessKeys().stream().anyMatch(this::isOwn)) {

@@ -55,8 +55,8 @@ record ApiPorts(int api, int metrics) {
     CertificateMonitor configured = CertificateMonitor.startWith(own.current(), files, clock);
     opened.accept(configured);
     TlsCertificate substitute = own.current();
-    // While the configured certificate is unusable, serve the current certificate from the
-    // cluster's authority instead.
+    // Until the configured certificate has loaded for the first time, serve the one from the
+    // cluster's authority. Ask "own" each time, because that certificate may be renewed.
     Supplier<TlsCertificate> shown =
         () ->
             configured.problem().isPresent() && configured.current().equals(substitute)

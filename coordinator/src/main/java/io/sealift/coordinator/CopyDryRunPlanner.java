@@ -94,8 +94,8 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             ? Optional.of(0L)
             : past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
 
-    // If the target region has no older version, assume that all bytes are transferred. An estimate
-    // from earlier copies takes precedence.
+    // The fallback if earlier copies give no estimate ("transferred" is empty): a region without an
+    // older version to reuse must receive all bytes.
     Optional<Long> all = bases.isEmpty() ? Optional.of(plan.bytes()) : Optional.empty();
     Optional<Long> seconds =
         longer(

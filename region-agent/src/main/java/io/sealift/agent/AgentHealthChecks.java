@@ -42,7 +42,7 @@ public record AgentHealthChecks(RegionAgentSettings settings) {
     return reserves;
   }
 
-  /** Starts the checks of disks and certificates, in the agent's own process. */
+  /** Starts a disk check for each of the agent's {@link #directories}, and a check of its Kafka client certificate. Used by the agent itself. */
   void startMachineChecks(CheckRunner list) {
     directories()
         .forEach(

@@ -69,8 +69,7 @@ final class AgentLifecycleStatus {
   }
 
   /**
-   * Records that the agent no longer takes tasks. Returns true only to the first caller after the
-   * agent has joined.
+   * Records that the agent no longer takes tasks. Returns whether it took tasks until now: false if it never joined the cluster, or was already stopped.
    */
   boolean stopTasks() {
     return takesTasks.getAndSet(false);

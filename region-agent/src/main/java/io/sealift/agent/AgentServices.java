@@ -118,7 +118,7 @@ final class AgentServices implements AutoCloseable {
   private final MaintenanceScheduler housekeeping = new MaintenanceScheduler();
   private final AgentEndpoints endpoints;
 
-  /** The parts that an agent creates before its services. */
+  /** The objects that this class needs, but does not create itself. */
   record Dependencies(Kms kms, Reporter reporter, HostApiHandler hosts) {}
 
   /** Locks the store and opens the ports. */

@@ -193,13 +193,13 @@ final class ClusterSession {
               reporter.idleState().wake();
             });
     watch.restWhen(reporter.idleState()::isResting);
-    // Start certificate renewal first: the steps below may wait months for a software upgrade.
+    // Renew first, or the certificate could expire while later steps wait months for an upgrade.
     renewal.ifPresent(CertificateRenewal::start);
     if (services.admission().verdict() == StoreAcceptanceTracker.Verdict.UNKNOWN) {
       status.waiting(services.directives().whyNoStore());
     }
     site.entry().await(services.admission(), status::waiting);
-    // Read view updates before awaitId: a cloned machine blocks there, but must get revocations.
+    // Read views first: a clone with a duplicate agent id blocks in awaitId, but needs revocations.
     read(Topics.views(region), site.hosts().listener(this::heard));
     membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);
     awaitRingDirective();
@@ -230,7 +230,7 @@ final class ClusterSession {
     return !hasReachedKafka || health.isUnreachable();
   }
 
-  /** Whether this process may send diagnoses: false on a cloned machine or in a removed region. */
+  /** Whether to send health reports: not if another machine has this id or the region is gone. */
   boolean speaksForAgent() {
     return !membership.isClone() && !membership.isRemoved();
   }
@@ -284,7 +284,7 @@ final class ClusterSession {
     }
   }
 
-  /** Blocks while this region is marked as removed. With ACLs, Kafka denies access before this. */
+  /** Blocks until a removed region is added again. Kafka's ACLs, if used, stop it earlier. */
   private void awaitRegion() throws InterruptedException {
     if (membership.isRemoved()) {
       reportRemoval();
@@ -352,7 +352,7 @@ final class ClusterSession {
    * report existing images as missing.
    */
   private void storeLost() {
-    // Skip this if the region was removed: its store is then rejected, but not actually lost.
+    // A removed region's store also fails the check, but it is intact, so report no loss.
     if (!membership.isRemoved() && stopTasks()) {
       heartbeat.close();
       String reason = site.entry().lost();
@@ -389,7 +389,7 @@ final class ClusterSession {
     }
   }
 
-  /** Closes the remaining Kafka clients, kept open so that peers could finish transfers. */
+  /** Closes the Kafka clients that {@link #leave} left open for other agents' last transfers. */
   void disconnect() {
     readers.forEach(TopicReader::close);
     renewal.ifPresent(CertificateRenewal::close);

@@ -182,8 +182,7 @@ final class KeyRingMonitor implements AutoCloseable {
   }
 
   /**
-   * Checks the key ring, and creates it if allowed. Problems go into the report; only an outage of
-   * Vault or the bucket throws.
+   * Compares the key ring with the journal, and returns the report for the coordinator. First creates a missing ring if {@link #mayCreate} allows it. A missing or wrong ring is described in the report; only an outage of Vault or the bucket throws.
    */
   private KeyRingChecked check(boolean starting) throws KmsException {
     KeyRingAccepted accepted = known.ring();

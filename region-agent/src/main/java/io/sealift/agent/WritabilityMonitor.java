@@ -20,8 +20,7 @@ final class WritabilityMonitor {
   private static final Logger LOGGER = LoggerFactory.getLogger(WritabilityMonitor.class);
 
   /**
-   * The number of checks between test writes to a healthy directory. This gives one write a minute,
-   * the same rate at which the view is saved.
+   * While there is no problem, only one in this many checks makes a test write. That is once a minute, as often as the agent writes its view to disk anyway.
    */
   private static final int QUIET_CHECKS = 30;
 

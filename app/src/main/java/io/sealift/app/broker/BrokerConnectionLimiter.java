@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the broker's memory and work for unauthenticated clients, and for each site. An account's
- * producer counts as a site. Kafka's own limits are the same for all clients, so an attacker who
+ * Limits the broker's memory and work for unauthenticated clients, and for each site. A user's own Kafka client, which belongs to an access key, is limited like a site. Kafka's own limits are the same for all clients, so an attacker who
  * reaches them locks everybody out. Thread-safe.
  */
 final class BrokerConnectionLimiter {
@@ -55,9 +54,7 @@ final class BrokerConnectionLimiter {
    */
   private static final int SITE_BYTES = 4 << 20;
 
-  /**
-   * The byte budget per period for a site without ACLs: just enough to get as far as Kafka's
-   * authorization error.
+  /** The bytes per rate-limiting period for a site that has no Kafka ACLs, such as a removed one. It is just enough for the site to send a request and receive Kafka's authorization error.
    */
   private static final int REFUSED_SITE_BYTES = 256 << 10;
 
@@ -195,8 +192,8 @@ final class BrokerConnectionLimiter {
         || Principals.isOfAccessKey(connection.user)) {
       SiteUsage site = sites.computeIfAbsent(connection.user, SiteUsage::new);
       if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
-        // Allow twice the limit: a connection that was shut down still counts until Kafka has
-        // answered its request and closed it.
+        // Above the limit, shut down the oldest connection. It stays in the list until Kafka has
+        // answered and closed it, so refuse new connections only at twice the limit.
         site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
         shutDown(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
       }
@@ -223,8 +220,8 @@ final class BrokerConnectionLimiter {
     site.isAllowed = hasRules.test(user);
     site.connections.removeIf(each -> !each.key.isValid());
     site.connections.stream().filter(each -> !site.isAllowed).forEach(each -> shutDown(each.key));
-    // Charge each connection's last request to the new period too, because a half-sent request
-    // still holds its memory.
+    // Reset the site's byte count to the size of each connection's last request, and not to zero:
+    // that request may be only half received, and then still occupies its buffer.
     site.spent = site.connections.stream().mapToLong(each -> each.lastRequest).sum();
   }
 

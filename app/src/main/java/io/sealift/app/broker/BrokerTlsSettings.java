@@ -7,9 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
-/**
- * Makes a broker accept only clients with a certificate of the cluster's authority, and only
- * actions that the access rules allow.
+/** The broker settings that require a client certificate from the cluster's authority (mutual TLS), and enforce Kafka's ACLs.
  *
  * @param keyStore the broker's key and certificate, in one PEM file
  * @param authorities the trusted certificates, in one PEM file

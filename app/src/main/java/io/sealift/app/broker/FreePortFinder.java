@@ -50,13 +50,13 @@ public final class FreePortFinder {
     try (ServerSocket server = bound(port, false)) {
       server.setReuseAddress(true);
       try (Socket client = new Socket(server.getInetAddress(), port)) {
-        // The side that closes first keeps the connection in TIME_WAIT.
+        // Close the server's end first, so that TIME_WAIT blocks its port and not the client's.
         server.accept().close();
       }
     }
   }
 
-  /** Returns a free port other than {@code chosen}, which the caller has not bound yet. */
+  /** Returns a free port other than {@code chosen}. That port is one that the caller has picked but not bound yet, so it still looks free. */
   public static int anyBut(int chosen) throws IOException {
     int port = any();
     while (port == chosen) {

@@ -32,8 +32,8 @@ final class KafkaExitInterceptor {
     BROKERS.remove(broker);
   }
 
-  // Kafka does not say which broker has failed. If there are several, the healthy ones restart,
-  // too.
+  // Called when Kafka tries to exit the JVM. Kafka does not say which broker has failed, so all
+  // brokers in this process are notified and restart, even healthy ones.
   private static void failed() {
     BROKERS.forEach(Runnable::run);
     throw new KafkaException("the broker has failed");

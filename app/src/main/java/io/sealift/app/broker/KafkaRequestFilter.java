@@ -59,9 +59,7 @@ final class KafkaRequestFilter {
     this.checksRecords = checksRecords;
   }
 
-  /**
-   * Creates the filter for an account's producer. It checks only the size of produce requests,
-   * because third-party clients compress and use older protocol versions.
+  /** Creates the filter for a user's own Kafka client, as opposed to a region agent. For produce requests, it checks the size but not the records, because third-party clients compress them and use older protocol versions.
    */
   static KafkaRequestFilter ofProducer() {
     return new KafkaRequestFilter(false);
@@ -75,8 +73,8 @@ final class KafkaRequestFilter {
       return request.limit() <= LARGE;
     }
     if (header.apiKey() == ApiKeys.PRODUCE) {
-      // Check the raw bytes before parsing. Since protocol version 9, byte 0 is zero if there is no
-      // transactional id, and byte 7 is the number of topics plus 1.
+      // Before parsing, require no transactional id and at most 3 topics. Since protocol version 9,
+      // byte 0 is zero without such an id, and byte 7 is the number of topics plus 1.
       return request.limit() <= LARGE
           && version >= 9
           && request.get(request.position()) == 0
@@ -118,8 +116,8 @@ final class KafkaRequestFilter {
     return parts <= MAX_PARTS;
   }
 
-  // Limits the partitions in a site's fetch requests, because Kafka's fetch session keeps every
-  // requested partition in memory, even a nonexistent one.
+  // Whether a fetch is allowed. Limits its wait time, and the total of partitions that the site has
+  // named, because Kafka keeps each in its fetch session, even a nonexistent one.
   private boolean reads(Collection<?> named, int waitMillis) {
     if (!partitions.containsAll(named) && ("" + partitions + named).length() <= SMALL) {
       partitions.addAll(named);

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The text of {@code doctor --report}. It includes no settings file verbatim, and secrets are
+ * Builds the text of {@code doctor --report}. It includes no settings file verbatim, and secrets are
  * redacted from the whole text. Confined to one thread.
  */
 final class BugReport {

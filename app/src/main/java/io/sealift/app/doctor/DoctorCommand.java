@@ -174,7 +174,7 @@ public final class DoctorCommand extends Subcommand {
           || environment().containsKey(ClientSettings.LOGIN)
           || SavedContexts.of(environment()).current().isPresent();
     } catch (CommandFailure e) {
-      // The saved contexts are damaged. The login check will report that.
+      // The file of saved logins is damaged. Assume a login, so that its check reports the damage.
       return true;
     }
   }

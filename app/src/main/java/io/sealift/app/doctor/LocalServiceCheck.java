@@ -80,7 +80,7 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
             : Optional.empty();
     boolean isClosed = false;
     for (NetworkPathProbe port : ports) {
-      // The probe has no client certificate, so a refusal proves that the broker responds.
+      // NOT_ADMITTED is healthy: the server runs, and rejects a probe without client certificate.
       Optional<NetworkPathFault> fault =
           port.fault().filter(found -> found.cause() != NetworkPathFault.Cause.NOT_ADMITTED);
       if (fault.filter(found -> found.cause() != NetworkPathFault.Cause.REFUSED).isPresent()) {

@@ -31,8 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Checks one login: the API, the access key, and the agents that it may use.
+/** The {@code doctor} checks for one login: the API responds, accepts the access key, and the agents of the key's regions are reachable.
  *
  * @param followed the region that this login must reach, if that is known
  */
@@ -132,9 +131,7 @@ record LoginChecks(
         : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
   }
 
-  /**
-   * Adds a hint about hairpin NAT to a failed port check, because this machine may be behind the
-   * head office's router.
+  /** Extends the advice of a failed port check: inside the head office's LAN, the router may not forward the public address (no hairpin NAT), so the user needs an entry in {@code /etc/hosts}. Returns other results unchanged.
    */
   private static CheckResult withRouter(CheckResult line) {
     return line.hasFailed() && line.check().equals("port")

@@ -65,7 +65,7 @@ final class RoleChecks {
     this.environment = environment;
   }
 
-  /** Whether this machine's coordinator or broker is down, so that its login cannot work. */
+  /** Whether the checks found this machine's coordinator or broker down. A check of the user's login to that cluster would then fail too. */
   boolean isServerDown() {
     return isServerDown || isKafkaDown;
   }
@@ -151,9 +151,7 @@ final class RoleChecks {
         });
   }
 
-  /**
-   * Probes the address that sites join at. A failure counts as not checked, because many routers
-   * lack hairpin NAT.
+  /** Tests whether the coordinator's public URL, which joining sites use, is reachable. A failure is reported as "not checked", because many routers do not let a machine reach its own public address (no hairpin NAT).
    */
   private static CheckResult publicAddress(URI url) throws IOException {
     Endpoint address = Urls.server(url);

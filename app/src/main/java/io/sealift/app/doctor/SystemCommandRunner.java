@@ -125,9 +125,7 @@ final class SystemCommandRunner {
         .orElse("this user finds no cause in the journal");
   }
 
-  /**
-   * Checks that a service can write the directory. The test runs in the service's mount namespace,
-   * which keeps the mounts that it had at its start.
+  /** Checks that a systemd service can write to the directory, and returns {@code ifWritable} if so. Tests inside the service's mount namespace, because the service still sees the mounts from the time of its start.
    */
   static CheckResult checkAsService(String unit, Path directory, CheckResult ifWritable) {
     if (!EffectiveUser.isSwitched() || !hasSystemd()) {
@@ -166,7 +164,7 @@ final class SystemCommandRunner {
     return CheckResult.failed("service", unit + " does not run", "systemctl enable --now " + unit);
   }
 
-  /** Checks NTP synchronization, on a machine that cannot compare its clock with the cluster's. */
+  /** Checks that the system clock is synchronized by NTP. This is the fallback for a machine that cannot compare its clock with the cluster's. */
   static CheckResult clock() {
     return hasSystemd()
             && output("timedatectl", "show", "--value", "-p", "NTPSynchronized").equals("yes")

@@ -43,9 +43,7 @@ public record MachineLayout(Path settings, Path data) {
   /** The subdirectory of the settings directory that holds the key ring's password. */
   private static final String KEY_RING = "key-ring";
 
-  /**
-   * Matches the path of the agent's certificate. That file's location within a site is fixed, so
-   * its path reveals the directory in which the site was set up.
+  /** Matches the agent's certificate path, {@code DIR/tls/agent/FILE}. Group 1 is DIR, the directory in which the site was set up.
    */
   private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
 
@@ -104,9 +102,7 @@ public record MachineLayout(Path settings, Path data) {
     return actAsServices();
   }
 
-  /**
-   * Creates the machine's common directories and those in {@code ofRoles}, if missing. Empty role
-   * directories are given to the Unix user that runs the services.
+  /** Creates the missing directories for settings, certificates, the key ring's password and audit logs, and the roles' data directories in {@code ofRoles}. The services' Unix user becomes the owner of empty role directories.
    */
   public void createDirectories(Collection<Path> ofRoles) throws IOException {
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
@@ -205,8 +201,9 @@ public record MachineLayout(Path settings, Path data) {
     requireOwnPaths(text, "the settings in " + settings);
   }
 
-  /**
-   * Checks that the absolute paths in an agent's settings point into this layout.
+  /** Checks that the paths in an agent's settings point into this site's directory.
+ * @param agentSettings the content of the agent's settings file
+ * @param subject what the error message calls these settings, such as "the settings of the backup"
    *
    * @throws CommandFailure with {@code REFUSED} if they point to another directory
    */
@@ -230,8 +227,8 @@ public record MachineLayout(Path settings, Path data) {
     Map<Role, Path> files = Role.configuredIn(settings);
     String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
     if (otherHome(agent).isPresent()) {
-      // The agent's file comes last. A move is detected by the old paths in that file, so an
-      // interrupted rewrite is repeated on the next run.
+      // The map lists the agent's file last. Its old paths are what reveals the move, so after an
+      // interruption the next run still detects the move, and rewrites all files.
       for (Path file : files.values()) {
         writeSettings(file, rewritePaths(agent, Files.readString(file)));
       }

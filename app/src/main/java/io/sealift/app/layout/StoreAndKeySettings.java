@@ -169,8 +169,8 @@ public final class StoreAndKeySettings {
               .map(StoreIdentity::storeId);
       from = before.toString();
     } catch (StoreException e) {
-      // Skip the check, because the old store's server may be gone. The agent still refuses a wrong
-      // store.
+      // The old store is unreadable, perhaps gone for good, so the ids cannot be compared. That is
+      // safe, because the agent itself refuses a store that is not its region's.
       return;
     }
     try (StoreLocation after = RegionAgentSettings.storeLocation(directory, bucket())) {

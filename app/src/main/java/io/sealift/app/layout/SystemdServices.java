@@ -68,8 +68,7 @@ public record SystemdServices(MachineLayout layout) {
     }
   }
 
-  /**
-   * Starts a role now and at every boot, and does not wait for it.
+  /** Enables the role's systemd service for every boot, and starts or restarts it without waiting until it is ready.
    *
    * @throws CommandFailure with {@code FAILED} if systemctl fails
    */
@@ -89,9 +88,7 @@ public record SystemdServices(MachineLayout layout) {
     run(verb, settings, () -> true);
   }
 
-  /**
-   * Starts a role, and waits for both its unit and {@code readiness}, because an agent's unit can
-   * be ready before the agent has joined.
+  /** Runs {@code systemctl VERB} ({@code start} or {@code restart}) for a role. Waits until its unit runs and the {@code readiness} probe succeeds, because systemd can report an agent as ready before it has joined the cluster.
    *
    * @throws CommandFailure with {@code FAILED} if the unit stops or is not ready in time
    */

@@ -69,7 +69,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    * root. Kafka's own error would not name the file.
    */
   private static void requireWritable(Path file) throws IOException {
-    // Refuse only files that root owns, because Kafka makes some of its own files read-only.
+    // Refuse only root's files. Other read-only files are normal: Kafka creates some itself.
     if (Files.isRegularFile(file) && !Files.isWritable(file) && isOfRoot(file)) {
       throw new IOException(
           "cannot write %s: it belongs to root; run chown -R on the cluster's directory"
@@ -136,9 +136,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
 
   /**
    * Returns the path of the receipt: a file in the user's configuration directory that marks this
-   * trial directory as trusted. The file name is a hash of the directory's path and of its random
-   * marker file. If the directory is a symbolic link, the link's own path is hashed, so an
-   * attacker's link to a trusted cluster is not trusted.
+   * trial directory as trusted. Its name is a hash of the trial directory's random marker file and of the parent directory's path. An attacker's symbolic link to a trusted directory has another parent, and so has no receipt. Empty if there is no marker file.
    */
   private Optional<Path> receipt(Map<String, String> environment) throws IOException {
     Path mark = trial.root().resolve(MARK);
@@ -152,10 +150,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
     return SavedContexts.directory(environment).map(own -> own.resolve("directories/" + name));
   }
 
-  /**
-   * Whether the file tree contains nothing but region stores, which may be mounted before the first
-   * start. Stores are safe to trust, because they hold no addresses or usable keys. Returns false
-   * for symbolic links, which could redirect an agent's writes and deletions.
+  /** Whether all files at or below this path lie in {@code regions/REGION/store}, which a user may mount before the first start. Unlike settings, store files are harmless even if another user planted them: they hold no addresses or usable keys. Returns false for symbolic links, which could redirect an agent's writes and deletions.
    */
   private boolean hasOnlyStores(Path file) throws IOException {
     String name = trial.root().relativize(file).toString();

@@ -60,10 +60,8 @@ record CertificateRestorer(Path directory) {
             present.authorities(), Pem.certificates("the backup", saved.text(AUTHORITIES)));
   }
 
-  /**
-   * Writes the missing files, and renews expired certificates. Returns the number of restored
-   * files. Never restores a certificate authority that has been replaced according to a newer
-   * backup, because its key may have been stolen.
+  /** Writes the missing files, and renews expired certificates. Returns the number of restored files. Never restores a certificate authority that has been replaced according to a newer backup, because its key may have been stolen.
+ * @param part the name of the backup's section that holds the certificates, such as {@code settings}
    *
    * @throws IOException if, for example, files are missing and the newest backup is unreadable
    */
@@ -88,7 +86,7 @@ record CertificateRestorer(Path directory) {
         restored++;
       }
     }
-    // Also renew expired certificates that were still on disk: restoring the journal needs them.
+    // Renew expired certificates, restored or not: the journal's restore needs them for Kafka.
     if (present.hasAuthority()) {
       present.renewAll();
     }
@@ -108,7 +106,7 @@ record CertificateRestorer(Path directory) {
     }
   }
 
-  /** Returns the chosen backup, or a newer one if the authorities have changed since. */
+  /** Returns the section {@code part} of the backup that the user chose. If a newer backup has other certificate authorities, returns its section instead, so that a replaced authority is not restored. */
   private BackupContents withNewestAuthorities(String part, RestoreContext run) throws IOException {
     BackupContents saved = run.chosen().part(part);
     for (Path file : run.newerFiles()) {

@@ -82,8 +82,8 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
       }
       restoreSecrets(contents, run);
       restoreBackups(run, true);
-      // Raise the expected generation now, so that coordinators and backups refuse a half-restored
-      // journal.
+      // First record that the journal must have a higher generation, which only a complete restore
+      // gives it. Coordinators and backups then refuse a half-restored journal.
       JournalHighWaterMark.open(files.journalMark())
           .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
       // Save the administrator's new access key before writing the journal. Otherwise a crash could
@@ -108,10 +108,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
     }
   }
 
-  /**
-   * Recreates the Kafka topics, and gives the regions in the settings access to them. Regions from
-   * {@code region add} get access only after the restore is confirmed. Removed regions get no
-   * access.
+  /** Recreates the Kafka topics, with ACLs only for the regions that the coordinator's settings list. Regions added with {@code region add} get ACLs once an administrator confirms the restore; removed regions get none.
    */
   private void recreate(JournalTopicClient journal, JournalSummary saved)
       throws IOException, InterruptedException {
@@ -128,9 +125,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
         replicas);
   }
 
-  /**
-   * Whether the journal in Kafka is up to date: it is not older than the backup, and has reached
-   * the last generation that this coordinator has seen.
+  /** Whether the journal in Kafka needs no restore: it is not older than the backup, and has reached the last engine generation that this coordinator has seen. {@code extent} and {@code present} describe Kafka's journal; {@code contents} and {@code saved} describe the backup.
    */
   private boolean isWhole(
       JournalTopicClient.OffsetRange extent,
@@ -158,7 +153,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
   private void keep(JournalSummary present, BackupContents contents, RestoreContext run)
       throws IOException {
     restoreBackups(run, false);
-    // Restore only missing secrets, so that a key that was removed on purpose stays removed.
+    // Restore secrets.key only if it has no keys: merging would bring back keys removed on purpose.
     if (secrets().isEmpty()) {
       restoreSecrets(contents, run);
     }
@@ -189,10 +184,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
             + " --replace-journal");
   }
 
-  /**
-   * Rewrites {@code secrets.key} with the backup's keys first and the existing keys last. The
-   * existing keys cannot decrypt the journal's secrets, because a coordinator generated them after
-   * it had lost its data directory.
+  /** Puts the backup's keys at the start of {@code secrets.key}, whose keys encrypt the secrets in the journal. Needed if a coordinator lost its data directory and generated new keys, which cannot decrypt those secrets. The new keys stay at the end of the file.
    */
   private void replaceSecrets(BackupContents contents, RestoreContext run) throws IOException {
     Directories.createMissingPrivate(files.directory());
@@ -234,9 +226,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
         : List.of();
   }
 
-  /**
-   * Appends the backup's keys to {@code secrets.key}. The present first key stays first, because
-   * other coordinators may have only that key.
+  /** Appends the backup's keys to {@code secrets.key}, whose first key encrypts new secrets in the journal. That key must stay first, because other coordinators may have no other key to decrypt with.
    */
   private void restoreSecrets(BackupContents contents, RestoreContext run) throws IOException {
     List<String> present = secrets();
@@ -274,8 +264,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
   /**
    * Restores the public recovery key and the backups of the key rings.
    *
-   * <p>This machine's existing recovery key is kept in two cases. Either it is a successor of the
-   * backup's key, which may have been stolen. Or the two keys are unrelated, and {@code
+   * <p>This machine's existing recovery key is kept in two cases. Either it has superseded the backup's key; going back would be unsafe, because the old key may have been replaced after a theft. Or the two keys are unrelated, and {@code
    * replacesJournal} is false.
    */
   private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
@@ -296,7 +285,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
     try {
       return PublicRecoveryKeyFile.read(files).map(PublicRecoveryKeyFile::keys);
     } catch (IOException e) {
-      // A damaged file is replaced like a missing one.
+      // Treat a damaged recovery key file as missing, so that the restore replaces it.
       return Optional.empty();
     }
   }

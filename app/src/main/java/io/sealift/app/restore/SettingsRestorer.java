@@ -56,8 +56,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
   }
 
   /**
-   * Fails if this machine is set up as a site other than the head office, because the backup
-   * contains the certificate authority's private key. The check passes if the restore would add no
+   * Refuses to restore the head office's backup onto a machine that is set up as another site, which must not receive the certificate authority's private key. The check passes if the restore would add no
    * file, for example on a reinstalled head office.
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
@@ -88,9 +87,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
     return saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName()));
   }
 
-  /**
-   * Returns hashes of the files that identify a machine. Authorities and S3 credentials are left
-   * out, because machines share them.
+  /** Returns the hashes of the settings and certificate files, to tell whether a backup comes from this machine. Omits CA certificates and S3 credentials, which different machines have in common.
    */
   private List<String> marks(BackupContents contents) {
     return contents.files().keySet().stream()

@@ -22,8 +22,8 @@ public final class ForegroundRunner {
    *     existing loggers, because the checks before a start may have created some
    */
   public static void prepare(String configuration) {
-    // Register the cipher's hook now, because the first encryption, such as a backup's, may happen
-    // during shutdown.
+    // Register the cipher's shutdown hook now. The first encryption, such as a backup's, may happen
+    // during shutdown, when the JVM accepts no more hooks.
     AeadEngine.registerShutdownHook();
     // Log uncaught exceptions, so that they appear in 'region logs' and 'doctor --report'.
     Thread.setDefaultUncaughtExceptionHandler(

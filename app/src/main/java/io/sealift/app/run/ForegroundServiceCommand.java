@@ -33,10 +33,9 @@ abstract class ForegroundServiceCommand extends Subcommand {
     this.role = role;
   }
 
-  /**
-   * A running role, and the output that announces it.
+  /** A started broker, coordinator or agent. The command announces it by printing {@code line}, or {@code result} with {@code --json}.
    *
-   * @param failure completes with one line when the role cannot continue
+   * @param failure completes with an error message when the role cannot continue
    */
   record RunningRole(
       AutoCloseable role, CompletionStage<String> failure, Map<String, ?> result, String line) {}

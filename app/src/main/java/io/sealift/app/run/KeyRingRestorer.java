@@ -181,8 +181,8 @@ public record KeyRingRestorer(
                   : "the backup has nothing that it lacks; sealift status shows whether it is"
                       + " outdated");
     }
-    // After a journal restore, pin the backup's recovery key at this site, because the coordinator
-    // now uses that key or its successor.
+    // If the journal was restored, the coordinator uses the backup's recovery key or its successor.
+    // Make that the key to which this site agrees to encrypt its backups.
     if (run.report().needsConfirmation()) {
       PinnedRecoveryKey.besideRing(keys.directory()).pin(run.chosen().key().publicHalf());
     }
@@ -205,6 +205,7 @@ public record KeyRingRestorer(
    *
    * @param rings the backups, newest first, so that an older backup cannot bring back destroyed
    *     keys. The last element identifies the key ring to restore
+ * @param retiresVersions whether to stop using the restored key versions for new data
    */
   private boolean merge(
       List<BackupContents> rings, boolean retiresVersions, Consumer<String> changes)

@@ -17,8 +17,8 @@ public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
     line.add(event.getInstant().truncatedTo(ChronoUnit.SECONDS) + " " + event.getLevel())
         .add(event.getFormattedMessage());
     if (event.getKeyValuePairs() != null) {
-      // Leave out audit records, which must not leave the site. They are logged only while the
-      // audit file cannot be written.
+      // Omit audit records, which fall back to this log while the audit file is unwritable. They
+      // must stay at the site, and 'region logs' sends these lines to the head office.
       event.getKeyValuePairs().stream()
           .filter(pair -> !pair.key.equals("audit"))
           .forEach(pair -> line.add(pair.key + "=" + pair.value));

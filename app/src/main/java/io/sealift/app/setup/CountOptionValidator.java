@@ -2,7 +2,7 @@ package io.sealift.app.setup;
 
 import io.sealift.client.report.CommandFailure;
 
-/** Checks options that are counts. */
+/** Checks that a numeric option is between 1 and a given limit. */
 final class CountOptionValidator {
   private CountOptionValidator() {}
 

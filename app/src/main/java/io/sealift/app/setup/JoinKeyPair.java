@@ -22,7 +22,7 @@ import java.time.Instant;
 record JoinKeyPair(RoleCertificateFiles role, TlsCertificate key) {
   private static final String FILE = "join.pem";
 
-  /** Reads the key of an earlier run with this token, or creates one in memory. */
+  /** Loads the key pair that an interrupted {@code join} has saved for this token. If there is none, generates a new pair, but does not save it yet. */
   static JoinKeyPair of(RoleCertificateFiles role, JoinToken token) throws IOException {
     Path file = role.directory().resolve(FILE);
     boolean isSaved =

@@ -141,8 +141,7 @@ public record ServerSetup(
     return region.matches(IdFormat.NAME) ? Optional.of(new RegionId(region)) : Optional.empty();
   }
 
-  /**
-   * Returns this set-up with the host name from the broker's settings instead of the requested one.
+  /** Returns a copy whose {@code host} is the one in the broker's settings file, instead of the one that was passed to {@link #of}.
    */
   ServerSetup asSaved() throws IOException {
     return new ServerSetup(layout, kafka.get(BrokerConfig.HOST.name()), kafka, coordinator, agent);
@@ -164,9 +163,9 @@ public record ServerSetup(
       return List.of();
     }
     requireAuthority();
-    // Test the new address, unless the broker is bound to 127.0.0.1 and so cannot answer there yet.
+    // Does the broker answer only at the old host? If that is 127.0.0.1, it listens nowhere else.
     boolean isSilent = !old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers();
-    // Fail only for a loopback host. Any other host may still work from outside (no hairpin NAT).
+    // Fail only for loopback: a public name that fails from here may still work from outside.
     if (isSilent && Loopback.isLoopback(host)) {
       throw CommandFailure.refused(
           "--host: %s does not lead to this server's Kafka; check the name and the firewall"
@@ -179,7 +178,7 @@ public record ServerSetup(
     replaceHost(agent, SettingsFile.KAFKA, old);
     replaceHost(coordinator, CertificateAuthoritySettings.JOIN_KAFKA.name(), old);
     keepKafkaLocal(true);
-    // Save now, so that a rerun after an interruption uses the same local broker port.
+    // Save the newly chosen local port now, so that a rerun after a crash does not pick another.
     kafka.save();
     if (agent.get(SettingsFile.HOST).equals(old)) {
       agent.set(SettingsFile.HOST, host);
@@ -296,7 +295,8 @@ public record ServerSetup(
     }
   }
 
-  /** Creates the missing certificates, and renews those that are due. */
+  /** Creates the missing TLS certificates of this machine's roles, and renews those that expire soon.
+ * @param newAuthority whether to replace the certificate authority even if one exists */
   public void createCertificates(RegionId region, boolean newAuthority) throws IOException {
     CertificateDirectory certificates = certificates();
     RoleCertificateFiles ofAgent = layout.agentCertificate();

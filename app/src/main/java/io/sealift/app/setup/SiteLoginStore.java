@@ -46,9 +46,8 @@ record SiteLoginStore(
   private static final int NAME_CHARACTERS = 12;
   private static final Duration SITE_TIMEOUT = Duration.ofSeconds(20);
 
-  /**
-   * Locates the login's files, and writes nothing. Refuses a directory that another user, such as
-   * the agent's, could change.
+  /** Creates the store, whose files are in the user's configuration directory; writes nothing yet. When run as root, refuses a directory that another Unix user, such as the one that runs the agent, could modify.
+ * @param lines receives messages for the user
    */
   static SiteLoginStore of(
       Map<String, String> environment, MachineLayout layout, String region, Consumer<String> lines)

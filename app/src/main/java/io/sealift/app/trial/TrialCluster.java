@@ -296,7 +296,7 @@ public final class TrialCluster implements AutoCloseable {
         own.put(SettingsFile.STORE, data.resolve("scratch-" + number).toString());
       }
     }
-    // Stop without a grace period: all agents stop together, so no peer is left to serve.
+    // Skip the shutdown delay that lets peers finish downloads: all agents here stop together.
     return RegionAgentConfig.of(site.agent().read(own)).withoutStopGrace();
   }
 

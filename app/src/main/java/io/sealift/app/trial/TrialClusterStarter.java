@@ -99,8 +99,7 @@ final class TrialClusterStarter {
   /**
    * Waits for all agents, and warns about stores with data that the cluster does not know.
    *
-   * @param user the user's environment variables; if present, the sites' addresses are also cached
-   *     for that user
+   * @param user the user's environment variables; if present, the agents' addresses are saved in that user's {@link KnownSitesCache}
    */
   private static void awaitRegions(
       TrialCluster cluster,

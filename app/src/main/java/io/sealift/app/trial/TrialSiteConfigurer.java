@@ -125,7 +125,7 @@ final class TrialSiteConfigurer {
         ServerSetup.REGIONS,
         settings.regions().stream().map(RegionId::value).collect(Collectors.joining(",")));
     if (!hasBroker) {
-      // Remove the authority setting, or the coordinator would manage the external Kafka's ACLs.
+      // A coordinator with a CA directory manages Kafka's ACLs, which is wrong for external Kafka.
       coordinator.remove(CertificateAuthoritySettings.DIRECTORY.name());
       useOutsideKafka(coordinator);
     }
@@ -197,7 +197,7 @@ final class TrialSiteConfigurer {
                 .formatted(bucket.get().get(0)));
       }
     }
-    // Check only changed settings, so that an S3 or Vault outage does not block other regions.
+    // Test S3 and Vault only for changed settings, or one outage would stop the whole start.
     if (!given.isEmpty()) {
       store.check(settings.agentsPerRegion(), any -> true);
     }
@@ -208,7 +208,7 @@ final class TrialSiteConfigurer {
     return store.settings().bucket().map(bucket -> List.of(bucket.url(), bucket.endpoint()));
   }
 
-  /** Writes the sites' settings, the server's certificates, and the file for Kafka's tools. */
+  /** Writes the sites' settings, the head office's certificates, and the client properties file for Kafka's command-line tools. */
   void save(Consumer<String> notices) throws IOException {
     for (StoreSetup store : agents.values()) {
       store.layout().createDirectories(store.agent().directories());

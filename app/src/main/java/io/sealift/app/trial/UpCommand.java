@@ -119,8 +119,8 @@ public final class UpCommand extends Subcommand {
                     .formatted(kafka)
                 + " or run the roles separately with TLS");
       }
-      // Check Kafka's version only for a new cluster. An existing one may need its saved
-      // credentials to connect, so its coordinator does the check.
+      // Check Kafka's version only for a new cluster. An existing cluster may need credentials from
+      // its settings to reach Kafka, so leave the check to its coordinator.
       if (layout.server().isEmpty()) {
         KafkaVersionCheck.require(KafkaSettings.of(kafka));
       }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /**
  * Lists the cluster's regions, and chooses the default region for a command without {@code
- * --region}. It never guesses, because a wrong region may be behind a slow link.
+ * --region}. If several regions are equally possible, it fails instead of picking one, because a wrong region may be behind a slow link.
  */
 public final class RegionResolver {
   private RegionResolver() {}
@@ -69,8 +69,8 @@ public final class RegionResolver {
   private static Optional<String> importRegion(ApiClient client, String name)
       throws IOException, InterruptedException {
     try {
-      // The version's oldest image is its original import. Looking for an image without a source
-      // region would not work, because later imports of the same version (seeds) match too.
+      // Take the latest version's oldest image, which is its original import. "Has no source
+      // region" is not enough, because users can import the same version again in other regions.
       return client
           .call(
               VersionApi.LOOK_UP_IMAGE,
@@ -194,8 +194,8 @@ public final class RegionResolver {
         .toList();
   }
 
-  /**
-   * Parses a region name for a request.
+  /** Parses a region name for a request.
+ * @param option the command-line option that supplied the name, for the error message
    *
    * @throws CommandFailure with {@code REFUSED} if the name is malformed, as if the coordinator had
    *     rejected it

@@ -64,14 +64,12 @@ public record ResourceResolver(ApiClient client) {
       return this != JOB && this != OPERATION;
     }
 
-    /** Whether the text has the prefix and the characters of an id. */
+    /** Whether the text looks like a whole or abbreviated id of this kind: its prefix, such as {@code m-} for images, followed by lower-case letters and digits. */
     public boolean hasIdForm(String text) {
       return text.matches(prefix + "[a-z0-9]{1,32}");
     }
 
-    /**
-     * Whether the text may be treated as an abbreviated id. Short texts such as {@code m-db} may
-     * not, because the name of a deleted object could then match the id of an unrelated object.
+    /** Whether the text is accepted as an abbreviated id. A short text such as {@code m-db} is not: it could be the name of a deleted image, and would then select an unrelated image whose id starts that way.
      */
     public boolean mayBeIdPrefix(String text) {
       return hasIdForm(text)
@@ -108,9 +106,7 @@ public record ResourceResolver(ApiClient client) {
     return find(Kind.IMAGE, given, region).as(ImageFound.class);
   }
 
-  /**
-   * Resolves a snapshot's name or id prefix for a deletion. It never guesses: a name is ambiguous
-   * even if its other matches are only copies or lost snapshots.
+  /** Returns the id of the snapshot to delete, given its name or id prefix. Other lookups prefer a usable original to copies and lost snapshots of the same name; this one fails if several match.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if
    *     several do
@@ -182,9 +178,7 @@ public record ResourceResolver(ApiClient client) {
     return found.get(0);
   }
 
-  /**
-   * Refuses a name that is also the prefix of an id. A restricted access key could create such a
-   * name, and so redirect its owner's commands to another object.
+  /** Fails if the name that the user typed is also the prefix of an object's id. Otherwise the holder of a restricted access key could name an image like an abbreviated id, and commands that use this abbreviation would act on the wrong image.
    *
    * @throws CommandFailure with {@code USAGE} if an id starts with the name
    */
@@ -225,7 +219,7 @@ public record ResourceResolver(ApiClient client) {
             case OPERATION -> ResolvedResource.of(client.call(JobApi.GET_OPERATION.of(id)));
           });
     } catch (RestFailure e) {
-      // No object has this exact id, but it may still be an id prefix or a name.
+      // "Not found" is final only for a whole id. Other text may still be an id prefix or a name.
       if (!e.isNotFound() || kind.isWholeId(id)) {
         throw e;
       }
@@ -269,8 +263,8 @@ public record ResourceResolver(ApiClient client) {
       ImageLookup query = new ImageLookup(Optional.of(name), region);
       return List.of(ResolvedResource.of(client.call(VersionApi.LOOK_UP_IMAGE, query)));
     } catch (RestFailure e) {
-      // An unknown name may still be an id prefix. Other errors are passed on, because they list
-      // the existing versions or regions.
+      // Return no match for an unknown name, so that the caller tries it as an id prefix. Rethrow
+      // other errors, whose messages tell the user which versions or regions exist.
       if (e.is(RefusalReason.NO_SUCH_IMAGE)) {
         return List.of();
       }

@@ -9,8 +9,8 @@ public final class UrlPathIdValidator {
 
   private UrlPathIdValidator() {}
 
-  /**
-   * Returns the id, which is safe in a path.
+  /** Checks that the id has only letters, digits and hyphens, so that it is safe in a URL path, and returns it.
+ * @param kind the argument's name for the error message, such as {@code ACCOUNT}
    *
    * @throws CommandFailure with {@code REFUSED} if the id is malformed
    */

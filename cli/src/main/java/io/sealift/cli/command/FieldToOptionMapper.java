@@ -85,7 +85,7 @@ public record FieldToOptionMapper(ParseResult parsed) {
 
   private String target(int number) {
     List<String> targets = parsed.matchedOptionValue(TARGETS, List.of());
-    // Skip "all", which 'image replicate' does not send, so that the index matches the request.
+    // 'image replicate' sends no target for "--to all", so the error's index does not count it.
     return targets.stream()
         .filter(
             target ->

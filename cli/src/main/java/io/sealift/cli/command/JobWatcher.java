@@ -44,9 +44,7 @@ public final class JobWatcher {
   /** How long a command retries an unreachable coordinator before its job has started. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /**
-   * Long-poll parameters that wait for the job's end, with a timeout short enough to refresh a
-   * progress bar.
+  /** Makes a job request a long poll that returns when the job ends, or after 300 ms so that the progress bar can be refreshed.
    */
   public static final JobWait UNTIL_END = new JobWait(Optional.of(300));
 
@@ -95,9 +93,7 @@ public final class JobWatcher {
     }
   }
 
-  /**
-   * Whether a waiting reason includes an address or a time, and so is too long for the progress
-   * bar.
+  /** Whether the reason why a copy waits is printed on its own line. Such reasons include an address or a time, and are too long for the progress bar.
    */
   private static boolean needsOwnLine(FailureJson reason) {
     return reason
@@ -115,8 +111,8 @@ public final class JobWatcher {
     while (true) {
       JobJson job = client.call(JobApi.GET_JOB.of(jobId));
       TargetJson target = job.targets().get(0);
-      // Keep waiting in unknown states: a newer Sealift release may add states that come before the
-      // upload.
+      // List the states that end the wait, so that an unknown state continues it: a newer Sealift
+      // release may add states that come before the upload.
       if (hasEnded(job) || hasEnded(target) || target.state().isAnyOf(CREATING, COMMITTING)) {
         waits.set("");
         return job;
@@ -208,7 +204,7 @@ public final class JobWatcher {
         .toList();
   }
 
-  /** The reason why a target waits, in brackets after a space; empty if it does not wait. */
+  /** Returns a suffix that says what the target waits for, such as {@code " (place 3)"} in the queue or {@code " (for hub north)"}. Returns an empty string if it does not wait. */
   public static String waitsFor(TargetJson target) {
     if (target.waitingReason().isEmpty()) {
       return target.queuePlace().map(" (place %d)"::formatted).orElse("");

@@ -23,9 +23,7 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
    */
   private record LaggingSite(RegionId region, String reason) {}
 
-  /**
-   * Waits for the sites after a change that grants access or adds data. Offline sites cause no
-   * warning, because their delay is harmless.
+  /** Waits until the sites have applied a change that grants access or adds data. Unlike {@link #warnOfLaggingSites}, does not warn of offline sites: a late grant is no security risk.
    */
   public void await() throws InterruptedException {
     applied();

@@ -38,8 +38,8 @@ public final class HelpCommand implements Callable<Integer> {
       command = next;
     }
     if (all) {
-      // The top-level help normally omits some sections. For --all, restore picocli's full list of
-      // sections, which this subcommand still has.
+      // The top-level command is set up to hide some help sections. For --all, give it the section
+      // list of this 'help' command, which is complete.
       command.setHelpSectionKeys(spec.usageMessage().sectionKeys());
     }
     command.usage(spec.commandLine().getOut());

@@ -32,9 +32,7 @@ public record CommandHintFormatter(
    */
   private static final String FILE_COMMANDS = "up|restore";
 
-  /**
-   * The command that needs an installed site's {@code --dir} in suggested command lines. All other
-   * commands find the cluster through a saved login.
+  /** A regular expression for the commands whose suggested command lines repeat the user's {@code --dir} when it names an installed site. All other commands find such a cluster through a saved login.
    */
   private static final String SITE_COMMANDS = "restore";
 
@@ -84,7 +82,7 @@ public record CommandHintFormatter(
             : Optional.empty());
   }
 
-  /** Whether the command's {@code --account} means acting for another account. */
+  /** Whether an administrator can run this command on behalf of another account, by passing {@code --account}. */
   public static boolean takesAccount(CommandSpec command) {
     return command.parent() != null
         && Remedy.takesAccount(command.parent().name() + " " + command.name());

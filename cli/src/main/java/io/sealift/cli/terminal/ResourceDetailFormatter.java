@@ -152,8 +152,8 @@ public final class ResourceDetailFormatter {
   }
 
   private static ResourceDetailFormatter of(TargetJson target) {
-    // Hide the sent bytes during a copy: they count only finished segments, and would contradict
-    // the progress.
+    // Hide "Sent" during a copy: it counts only finished segments, so it would lag behind the
+    // "Progress" and "Copied" lines.
     boolean isCopying = target.state().is(TargetStateName.CREATING);
     return new ResourceDetailFormatter()
         .add("Region", target.region())

@@ -51,9 +51,8 @@ public final class SoftwareReleaseSummary {
     return lines;
   }
 
-  /**
-   * Lists the machines whose Sealift release differs from the head office's, grouped by release and
-   * wrapped at {@code columns}.
+  /** Lists the machines whose Sealift release differs from the head office's, grouped by release and wrapped at {@code columns}.
+ * @param format the start of each group's first line, with {@code %s} for the release
    */
   private List<String> named(String format, int columns) {
     List<String> lines = new ArrayList<>();

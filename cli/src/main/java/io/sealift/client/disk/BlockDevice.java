@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Facts about block devices, from the files of Linux in /sys and /proc. Thread-safe. */
+/** Queries Linux's {@code /sys} and {@code /proc} about block devices: mounts, write counters, loop devices and the read-only flag. Thread-safe. */
 public final class BlockDevice {
   private static final Path STATISTICS = Path.of("/sys/dev/block");
   static final Path MOUNTS = Path.of("/proc/self/mountinfo");
@@ -29,7 +29,7 @@ public final class BlockDevice {
    */
   static String written(Path device) throws IOException {
     try (FileChannel channel = FileChannel.open(device, StandardOpenOption.READ)) {
-      // Flush first: dirty pages are readable, but not yet in the device's write counters.
+      // Flush first: the device's counters miss writes that are still in the page cache.
       channel.force(false);
     }
     long number = (long) Files.getAttribute(device, "unix:rdev");
@@ -43,16 +43,14 @@ public final class BlockDevice {
     }
   }
 
-  /** Writes the number of a device as Linux shows it, such as {@code 8:1}. */
+  /** Formats a Linux device number ({@code st_rdev}) as {@code MAJOR:MINOR}, such as {@code 8:1}. */
   static String majorAndMinor(long number) {
     long major = ((number >> 8) & 0xfff) | ((number >> 32) & ~0xfffL);
     long minor = (number & 0xff) | ((number >> 12) & ~0xffL);
     return major + ":" + minor;
   }
 
-  /**
-   * Returns a loop device that uses this file. A VM on that device locks the device, not the file.
-   */
+  /** Returns a loop device, such as {@code /dev/loop0}, that is backed by this file. A VM that runs on such a device locks only the device, so the file's own locks do not reveal that VM. */
   static Optional<Path> loopOf(Path file) throws IOException {
     String name = file.toRealPath() + "\n";
     for (String device : Objects.requireNonNullElse(DEVICES.toFile().list(), new String[0])) {

@@ -7,12 +7,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/**
- * A block device that an export overwrites in place. While it is open, it cannot be mounted, and no
- * VM can start with it. Only for 64-bit Linux. Thread-safe.
- */
+/** Writes an exported disk onto a block device, in place. Holds the device exclusively until it is closed, so that nobody can mount it or start a VM on it. Only for 64-bit Linux. Thread-safe. */
 public final class BlockDeviceWriter implements AutoCloseable {
-  // From asm-generic/fcntl.h, asm-generic/errno-base.h and linux/falloc.h.
+  // Linux constants: O_RDWR | O_EXCL (fcntl.h), EBUSY (errno-base.h), FALLOC_FL_* (falloc.h).
   private static final int READ_WRITE_EXCLUSIVE = 02 | 0200;
   private static final int EBUSY = 16;
   private static final int PUNCH_HOLE_KEEP_SIZE = 3;

@@ -21,7 +21,7 @@ public final class FilePermissionCopier {
   private static final int GROUP_BITS = 0070;
   private static final int STICKY_AND_OPEN = 01002;
 
-  // From asm-generic/errno.h.
+  // Linux errno values, from asm-generic/errno.h.
   private static final int ENODATA = 61;
   private static final int EOPNOTSUPP = 95;
 

@@ -32,7 +32,7 @@ public sealed class LocalFileException extends IOException {
         : new IOException(failure.getMessage(), failure);
   }
 
-  /** A VM, a file system or a loop device uses the file. */
+  /** Thrown if a VM, a mounted file system or a loop device is using the file. */
   public static final class InUse extends LocalFileException {
     InUse(String message) {
       super(message);

@@ -202,9 +202,7 @@ public final class NbdSourceDisk implements LocalDisk {
     }
   }
 
-  /**
-   * Checks with a test read that the NBD server still responds, and so still serves the same disk.
-   */
+  /** Reads one byte to check that the original NBD connection is still alive. The export is read-only, so the disk counts as unchanged for as long as that connection lasts. */
   @Override
   public void requireIntact() throws IOException, InterruptedException {
     read(ByteBuffer.allocate(1), 0);

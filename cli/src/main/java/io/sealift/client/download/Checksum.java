@@ -36,7 +36,7 @@ public record Checksum(String hex) {
         : Optional.empty();
   }
 
-  /** The checksum of the bytes that a digest from {@link #newDigest()} has seen. */
+  /** Finishes the hash computation of a {@link MessageDigest} from {@link #newDigest()}, and returns the result as a checksum. */
   public static Checksum of(MessageDigest digest) {
     return new Checksum(HexFormat.of().formatHex(digest.digest()));
   }

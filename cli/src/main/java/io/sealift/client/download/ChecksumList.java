@@ -8,11 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Finds a file in a list of checksums, in GNU form ({@code HEX name}) or BSD form ({@code SHA256
- * (name) = HEX}). Of a list with a PGP signature, only the signed text counts. The signature is not
- * verified.
- */
+/** Finds a file in a list of checksums, in GNU form ({@code HEX name}) or BSD form ({@code SHA256 (name) = HEX}). If the list is PGP-clearsigned, lines outside the signed part are ignored, because anyone could have added them. Verifying the signature is left to the user. */
 public final class ChecksumList {
   public static final int MAX_BYTES = 4 << 20;
 

@@ -20,10 +20,7 @@ public final class DownloadUrl {
   private static final Pattern URL =
       Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
 
-  /**
-   * Matches ambiguous URLs, in which the text after the colon could be either a password containing
-   * a slash, or a port followed by a path containing an at sign.
-   */
+  /** Matches ambiguous URLs such as {@code https://a:12/b@c}. That could mean the user {@code a} with the password {@code 12/b}, or the host {@code a} with port 12 and the path {@code /b@c}. */
   private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
   private static final int MAX_PORT = 65_535;
@@ -43,12 +40,8 @@ public final class DownloadUrl {
     return SCHEME.matcher(text).lookingAt();
   }
 
-  /**
-   * Reads a URL.
-   *
-   * @throws IllegalArgumentException if it is malformed or has another scheme; the message does not
-   *     repeat it
-   */
+  /** Parses an HTTP or HTTPS URL.
+ * @throws IllegalArgumentException if the URL is malformed or has another scheme. The message omits the URL, which can contain secrets */
   public static DownloadUrl parse(String text) {
     if (text.matches("(?s)\\w+" + UNCLEAR + ".*")) {
       throw new IllegalArgumentException(
@@ -77,7 +70,7 @@ public final class DownloadUrl {
     }
   }
 
-  /** Replaces the secrets of a URL in an argument by placeholders. */
+  /** Redacts the URL in a command-line argument. For example, {@code https://me:pw@host/a?sig=1} becomes {@code https://USER:PASSWORD@host/a?QUERY}. */
   public static String withoutSecrets(String argument) {
     if (NbdAddress.isSupportedUrl(argument.replaceFirst("^--[a-z-]+=", ""))) {
       return argument;

@@ -156,10 +156,7 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     }
   }
 
-  /**
-   * Assigns Sealift's profile to an image, and copies the previous image's other profiles and
-   * visibility. Only a profile can set a VM's firmware and devices.
-   */
+  /** Attaches Sealift's Incus profile to {@code image}, because only a profile can set a VM's firmware and devices. Also copies the other profiles and the {@code public} flag from the previous image, {@code before}. */
   private void arrange(IncusImage image, IncusImage before)
       throws IOException, InterruptedException {
     Map<String, String> properties = image.properties().orElse(Map.of());
@@ -170,7 +167,7 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     // override earlier ones.
     profiles.replaceAll(name -> name.startsWith(BIOS) || name.startsWith(UEFI) ? own : name);
     profiles.add(own);
-    // Parse the text output, because "public" cannot be a Java record component.
+    // Parse text, not JSON: the field "public" is a Java keyword, so no record can declare it.
     boolean isPublic =
         programs
             .run("incus", "image", "show", "--project=default", before.fingerprint())
@@ -208,7 +205,7 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     programs.run("incus", "query", "--request", method, "--data", ApiJson.line(body), path);
   }
 
-  /** Keeps an image that has a user's alias, because deleting it would delete that alias. */
+  /** Returns a reason to keep the Incus image if a user has added an alias to it, because deleting the image would also delete that alias. */
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException, InterruptedException {
     return image(images(), template).aliases().orElse(List.of()).stream()

@@ -23,7 +23,7 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   private static final String TYPE = "application/vnd.oci.image.";
   private static final String SHA256 = "sha256:";
 
-  /** The user that runs QEMU in KubeVirt. */
+  /** The uid and gid under which KubeVirt runs QEMU. They are set as the owner of the disk file in the container image. */
   private static final int QEMU = 107;
 
   private record TagList(Optional<List<String>> tags) {}
@@ -31,10 +31,7 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   private record Blob(String mediaType, String digest, long size) {}
 
   private record Manifest(Optional<Blob> config, Optional<Map<String, String>> annotations) {
-    /**
-     * Returns the annotation that marks this image as created by Sealift. It must name this image's
-     * config digest, because derived images can inherit annotations.
-     */
+    /** Parses Sealift's ownership tag from the OCI manifest's annotations. Empty unless the tag names this image's config digest, because an image built on top of Sealift's can inherit the annotation. */
     Optional<TemplateOwnershipTag> mark() {
       String text = annotations.orElse(Map.of()).getOrDefault(MARK, "");
       return config.flatMap(blob -> TemplateOwnershipTag.in(text, blob.digest()));
@@ -80,7 +77,7 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     return found;
   }
 
-  /** Needs space for the OCI layer, which is a second copy of the disk. */
+  /** Returns the size of the disk's qcow2 file, because {@link #add} copies that file into a temporary tar archive, the OCI layer. */
   @Override
   public long scratchBytes(TemplateSpec template) {
     return template.fileBytes();
@@ -147,7 +144,7 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     copy(address(wanted.id()), LATEST);
   }
 
-  /** Keeps an image that has a user's tag, because deleting it would delete that tag. */
+  /** Returns a reason to keep the image if a user has given it another registry tag, because deleting the image would also delete that tag. */
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException, InterruptedException {
     for (String tag : tags()) {

@@ -12,10 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/**
- * The devices of a new template on Proxmox, as options of {@code qm}. Values from {@code --set}
- * override the defaults.
- */
+/** Builds the options of Proxmox's {@code qm} tool that define a new template's virtual hardware, such as CPU, firmware and disks. Values from {@code --set} override the defaults. */
 record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
   /**
    * Options that {@code --set} must not change: they identify Sealift's templates, or would prevent
@@ -50,7 +47,7 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
 
   private static final Pattern BOOT_ORDER = Pattern.compile("order=([^,]*)");
 
-  /** Refuses a template that Proxmox cannot hold, and settings that would break it. */
+  /** Refuses an arm64 image, more disks than the bus has slots, an invalid boot order, and {@code --set} options that Sealift sets itself. */
   void check() throws CommandFailure {
     if (template.isArm()) {
       throw CommandFailure.refused(
@@ -188,9 +185,7 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
     return volumes;
   }
 
-  /**
-   * Returns the {@code qm} options that import the disk files and add the VM's auxiliary volumes.
-   */
+  /** Returns the {@code qm} options that import the disk files and add the cloud-init, EFI and TPM volumes and the boot order. */
   Map<String, String> drives(List<Path> files) {
     Map<String, String> options = smallVolumes();
     for (int number = 0; number < files.size(); number++) {

@@ -17,10 +17,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * VM templates of Proxmox VE. It reads the cluster's files, and changes them through {@code qm} and
- * {@code pvesh}. Nodes that share the storage also share the templates. Needs root.
- */
+/** Manages VM templates on Proxmox VE: reads its configuration files, and makes changes with {@code qm} and {@code pvesh}. Nodes that share a storage share its templates. Needs root. */
 record ProxmoxPlatform(
     ImageFollowConfig entry,
     HostCommandRunner programs,
@@ -94,7 +91,7 @@ record ProxmoxPlatform(
     return visible;
   }
 
-  /** Whether nodes share the storage. Calls the slow {@code pvesh} only for unknown types. */
+  /** Whether Proxmox nodes share the storage. Asks the slow pvesh only if its type is unknown. */
   private boolean isShared() throws IOException, InterruptedException {
     Map<String, String> options = files.storage(entry.place());
     return switch (options.getOrDefault(ProxmoxConfigReader.TYPE, "")) {
@@ -159,7 +156,7 @@ record ProxmoxPlatform(
               "description",
               mark + "\n" + ProxmoxVm.UNFINISHED));
       var unused = qm("create", id, options);
-      // Check for a race: if two nodes created this template at once, at least one sees both VMs.
+      // Look for rivals after creating the VM, so that one of two racing nodes sees the other.
       if (rivals(template.mark()).isEmpty()) {
         fill(id, hardware, disks);
         unused = qm("set", id, Map.of("description", mark));
@@ -210,7 +207,7 @@ record ProxmoxPlatform(
     for (List<ProxmoxVm> rivals = rivals(mark); !rivals.isEmpty(); rivals = rivals(mark)) {
       ProxmoxVm rival = rivals.get(0);
       if (rival.mark().filter(mark::isSameAs).isEmpty()) {
-        // Refuse differing options, or the nodes would keep replacing each other's template.
+        // The other node used other options. Refuse, or each would keep replacing the other's.
         throw CommandFailure.refused(
             "node %s has %s on the shared storage with other options; use the same ones, and change them there first"
                 .formatted(rival.node(), mark.source()));
@@ -271,8 +268,8 @@ record ProxmoxPlatform(
       ProxmoxVm old = files.vm(other.id());
       String name = other.mark().numberedName();
       if (files.isOffline(old.node())) {
-        // Only warn: the old template cannot be renamed while its node is offline, but nobody can
-        // clone it either.
+        // An offline node's template cannot be renamed. Only warn about the duplicate name, because
+        // nobody can clone that template while its node is offline.
         notes.warn(
             "the template %s keeps the name %s too, until its node %s is back"
                 .formatted(old.id(), entry.name(), old.node()));
@@ -320,8 +317,8 @@ record ProxmoxPlatform(
     List<String> clones =
         files.vms().stream().filter(other -> other.needs(vm)).map(ProxmoxVm::id).toList();
     Set<String> tags = vm.tags();
-    // Drop the tags given with --set. Compare case-insensitively, because Proxmox lowercases tags
-    // by default.
+    // Only tags that a user added later protect a template, so ignore those from --set. Compare
+    // case-insensitively, because Proxmox lowercases tags by default.
     ProxmoxVm.tagsIn(entry.settings().getOrDefault("tags", ""))
         .forEach(given -> tags.removeIf(given::equalsIgnoreCase));
     if (!clones.isEmpty()) {

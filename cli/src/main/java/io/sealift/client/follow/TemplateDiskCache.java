@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/**
- * The cache directory of one {@link ImageFollowConfig}. It holds the disks of the last version, so
- * that the next one needs only its changes. One thread uses it.
- */
+/** Manages the cache directory of one {@code image follow} subscription. It keeps the disks of the last downloaded version, so that only the changes of the next version need to be downloaded. Not thread-safe. */
 public record TemplateDiskCache(Path directory, ImageFollowConfig entry) {
   /** The file name suffix of a disk that is being written. */
   public static final String PART = ".part";

@@ -2,7 +2,7 @@ package io.sealift.client.format;
 
 import java.io.IOException;
 
-/** {@code qemu-img} could not convert an image. It would fail again with the same file. */
+/** Thrown if {@code qemu-img} cannot convert an image because of the file's content, so a retry would fail too. */
 public final class ConversionException extends IOException {
   ConversionException(String message) {
     super(message);

@@ -2,17 +2,13 @@ package io.sealift.client.format;
 
 import java.util.BitSet;
 
-/**
- * Counts the bytes that a disk image's tables refer to. No real program writes tables that refer to
- * the same bytes again and again. Such tables would turn a small file into a huge disk. Confined to
- * one thread.
- */
+/** Detects disk images that work like a zip bomb: their allocation tables point to the same bytes many times, so that a small file expands into a huge disk. No legitimate program writes such tables. Confined to one thread. */
 final class DiskImageBombGuard {
   private static final int PLACE_BITS = 25;
   private static final int MANY_PARTS = 1_000;
   private static final int TIMES = 8;
 
-  // Spreads offsets that are multiples of a sector (Knuth's multiplicative hashing).
+  // The multiplier of Knuth's hash. It scatters sector-aligned offsets over compressedPlaces.
   private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
 
   private final long fileBytes;
@@ -26,18 +22,18 @@ final class DiskImageBombGuard {
     this.fileBytes = fileBytes;
   }
 
-  /** Counts bytes that the file stores uncompressed. */
+  /** Records that a table entry points to {@code length} uncompressed bytes of the file. {@link #requireDistinct} fails if their sum exceeds the file's size. */
   void plain(long length) {
     plainBytes += length;
   }
 
-  /** Counts a compressed cluster or grain at this file offset. */
+  /** Records that a table entry points to a compressed qcow2 cluster or VMDK grain at this file offset, so that {@link #requireDistinct} can detect repeated offsets. */
   void compressed(long offset) {
     compressedParts++;
     compressedPlaces.set((int) ((offset * SPREAD) >>> (Long.SIZE - PLACE_BITS)));
   }
 
-  /** Refuses an image if its tables refer to the same bytes too often. */
+  /** Refuses an image in which many table entries point to the same bytes of the file. Like a zip bomb, such a small file would expand into a huge disk. */
   void requireDistinct() throws ImageRefusedException {
     if (plainBytes > fileBytes
         || (compressedParts > MANY_PARTS

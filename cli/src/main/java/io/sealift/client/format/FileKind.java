@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * File types that people use for disk images, recognized by their first or last bytes. A type that
- * cannot be imported has a command that extracts the disk.
- */
+/** File types that people use for disk images, recognized by their first or last bytes. For a type that Sealift cannot import directly, the constant holds a shell command with which the user can extract the disk. */
 public enum FileKind {
   QCOW2("qcow2", "", "", at(0, "QFI\u00fb")),
   VMDK(
@@ -35,7 +32,7 @@ public enum FileKind {
       ".raw",
       at(0, "WithoutFreeSpace"),
       at(0, "WithouFreSpacExt")),
-  /** Apple's format. */
+  /** Apple's disk image format for macOS. */
   DMG("dmg", "qemu-img convert -f dmg -O raw %s %s", ".raw", at(-512, "koly\0\0\0\u0004")),
   /** A backup of Proxmox VE. */
   VMA("a Proxmox backup", "vma extract %s %s", ".disks", at(0, "VMA\0")),
@@ -50,7 +47,7 @@ public enum FileKind {
       at(0, "LUKS\u00ba\u00be")),
   /** An OVF descriptor: XML that describes a VM and refers to separate disk files. */
   OVF("an OVF description", "grep href %s", "", at(0, "<?xml ")),
-  /** An error page that a download has saved. */
+  /** An HTML file, typically a server's error page that was downloaded instead of the image. */
   HTML(
       "a web page",
       "curl --fail --location -o %s URL",

@@ -9,17 +9,17 @@ import java.util.Optional;
  * supports them.
  */
 public enum ImageFormat {
-  /** Only the disk's bytes. */
+  /** A byte-for-byte copy of the disk, without headers or metadata. */
   RAW("raw"),
   /** QEMU's copy-on-write format, versions 2 and 3. */
   QCOW2("qcow2"),
-  /** VMware's format: monolithicSparse and streamOptimized. */
+  /** VMware's disk format. The single-file variants {@code monolithicSparse} and {@code streamOptimized} are supported. */
   VMDK("vmdk"),
-  /** The format of Virtual PC and early Hyper-V: fixed and dynamic. */
+  /** The disk format of Virtual PC and early Hyper-V. Both fixed-size and dynamically growing files are supported. */
   VHD("vpc"),
-  /** The format of Hyper-V: fixed and dynamic, with logical sectors of 512 bytes. */
+  /** Hyper-V's disk format. Both fixed-size and dynamically growing files are supported, if their logical sectors have 512 bytes. */
   VHDX("vhdx"),
-  /** VirtualBox's format: fixed and dynamic. */
+  /** VirtualBox's disk format. Both fixed-size and dynamically growing files are supported. */
   VDI("vdi");
 
   private final String driver;

@@ -26,21 +26,15 @@ public record ImageInspector(boolean allowsTruncated) {
     this(false);
   }
 
-  /**
-   * Inspects a file of the declared format.
-   *
-   * @throws ImageRefusedException if the file has another format or is not known to be harmless
-   */
+  /** Validates the headers and tables of a disk image file.
+ * @throws ImageRefusedException if the file does not have the declared format, or fails a safety check */
   public InspectedImage inspect(Path path, ImageFormat declared)
       throws IOException, ImageRefusedException {
     return inspect(DiskFileRange.whole(path), declared);
   }
 
-  /**
-   * Inspects a part of a file, or all of it.
-   *
-   * @throws ImageRefusedException if it has another format or is not known to be harmless
-   */
+  /** Validates the headers and tables of the disk image in a byte range, such as a whole file or an archive member.
+ * @throws ImageRefusedException if the image does not have the declared format, or fails a safety check */
   public InspectedImage inspect(DiskFileRange source, ImageFormat declared)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {

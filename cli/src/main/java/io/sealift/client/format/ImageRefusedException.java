@@ -2,7 +2,7 @@ package io.sealift.client.format;
 
 import io.sealift.protocol.message.TextSanitizer;
 
-/** An image file that cannot be imported. The message is the reason, for users. */
+/** Thrown if an image file cannot be imported, because it is damaged, unsupported or unsafe. The message tells the user why. */
 public final class ImageRefusedException extends Exception {
   public ImageRefusedException(String reason) {
     // Sanitize the reason, because it may quote names from the untrusted file.

@@ -26,10 +26,7 @@ final class Sandbox implements AutoCloseable {
   private static final String INPUT = "/input";
   private static final long PROBE_SECONDS = 30;
 
-  /**
-   * Options of {@code bwrap}. The sandbox gets no device files, because root could change their
-   * modes even without capabilities. The empty pipe of standard input replaces {@code /dev/null}.
-   */
+  /** The options of {@code bwrap} (bubblewrap). No device files are mounted, because a sandboxed root could change their permissions on the host, even without capabilities. So {@code /dev/null} is only a symlink to standard input, which is an empty pipe. */
   private static final String SANDBOX =
       """
       --unshare-all --die-with-parent --new-session --cap-drop ALL --chdir /
@@ -63,12 +60,12 @@ final class Sandbox implements AutoCloseable {
         return new Sandbox(sandbox, INPUT, Optional.empty());
       }
     }
-    // Serve the file over NBD. An inherited descriptor could be reopened for writing through /proc.
+    // Use NBD, not an inherited descriptor, which the program could reopen writable via /proc.
     SandboxInputNbdServer served = SandboxInputNbdServer.start(input);
     return new Sandbox(sandbox(served.socket()), INPUT, Optional.of(served));
   }
 
-  /** Prepares a run in which the program has the rights of this process. */
+  /** Prepares to run the program without bubblewrap, so with the same file and network access as this process. */
   static Sandbox withoutSandbox(Path input) throws IOException {
     Optional<Path> name = nameOf(input);
     if (name.isPresent()) {
@@ -78,10 +75,7 @@ final class Sandbox implements AutoCloseable {
     return new Sandbox(List.of(), served.socket().toString(), Optional.of(served));
   }
 
-  /**
-   * Returns the real path to bind-mount. Empty if the file has no safe path, or is a device, which
-   * a read-only mount does not protect.
-   */
+  /** Returns the file's real path, for bind-mounting it into the sandbox. Empty if the file has no name, or its path fails {@link RootPathChecks#requireSafeLocation}. Also empty for a device, which stays writable on a read-only mount. */
   private static Optional<Path> nameOf(Path file) {
     try {
       Path name = file.toRealPath();
@@ -122,12 +116,11 @@ final class Sandbox implements AutoCloseable {
     return served.isPresent();
   }
 
-  /**
-   * Starts the program. The caller must read its standard error and terminate the process.
-   *
-   * @param command the program's absolute path, followed by its arguments
-   * @param output the file for standard output, which is truncated first
-   */
+  /** Starts the program. The caller must read its standard error and terminate the process.
+ * @param command the program's absolute path, followed by its arguments
+ * @param output the file for standard output, which is truncated first
+ * @param memoryBytes the limit for the program's address space
+ * @param outputBytes the limit for the size of the output file */
   Process start(List<String> command, Path output, long memoryBytes, long outputBytes)
       throws IOException, InterruptedException {
     List<String> words = new ArrayList<>();
@@ -146,10 +139,7 @@ final class Sandbox implements AutoCloseable {
     return process;
   }
 
-  /**
-   * Starts a program without the sandbox, for input that needs no parsing. Disables core dumps,
-   * because the program holds secrets.
-   */
+  /** Starts a program without the sandbox. Use it only if the program parses no untrusted file format. Disables core dumps, because the program holds secrets such as a disk's passphrase. */
   static Process startTrusted(List<String> command) throws IOException {
     return withoutEnvironment(
             join(ifInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
@@ -182,7 +172,7 @@ final class Sandbox implements AutoCloseable {
     }
   }
 
-  /** Runs a short, trusted command. If it fails, returns the first sentence that it printed. */
+  /** Runs a short, trusted command to test {@code wrapper}, a command prefix such as {@code bwrap} with its options. Returns empty on success, and otherwise the reason, normally the first sentence of the output. */
   private static Optional<String> failureOf(List<String> wrapper, String... command)
       throws InterruptedException {
     try {

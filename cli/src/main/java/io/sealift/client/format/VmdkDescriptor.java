@@ -61,10 +61,7 @@ final class VmdkDescriptor {
         Long.parseLong(extent.group(2)) != capacity, "its extent's size differs from the disk's");
   }
 
-  /**
-   * Whether an extent's name contains a path separator. It decodes the name first, because a
-   * double-byte character may end in a backslash's byte.
-   */
+  /** Whether an extent's file name contains a slash or backslash. Decodes the name first, because in encodings such as Shift JIS, the second byte of a character can equal the ASCII backslash. */
   private static boolean isPath(String name, Charset encoding) {
     String decoded = new String(name.getBytes(StandardCharsets.ISO_8859_1), encoding);
     return name.contains("/") || decoded.contains("/") || decoded.contains("\\");

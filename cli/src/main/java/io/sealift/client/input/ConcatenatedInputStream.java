@@ -21,7 +21,8 @@ final class ConcatenatedInputStream extends InputStream {
   private long left;
   private long done;
 
-  /** {@code progress} gets the number of all bytes that were read so far. */
+  /** Creates a stream over {@code parts}, in their order.
+ * @param progress is called with the total number of bytes read so far */
   ConcatenatedInputStream(List<DiskFileRange> parts, LongConsumer progress) {
     this.parts = parts.iterator();
     this.progress = progress;

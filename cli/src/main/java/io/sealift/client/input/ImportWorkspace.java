@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.io.function.IOSupplier;
 
-/** The temporary files of one import. They are sparse and anonymous. Used by one thread. */
+/** Creates and owns the temporary files into which one import unpacks and converts its disks. The files are sparse, and on Linux they are unlinked, so a crash leaves nothing behind. Used by one thread. */
 public final class ImportWorkspace implements AutoCloseable {
   public static final long DEFAULT_UNPACKED_BYTES = 100L << 30;
 
@@ -93,7 +93,8 @@ public final class ImportWorkspace implements AutoCloseable {
     }
   }
 
-  /** Unpacks parts of files into one temporary file. */
+  /** Concatenates the file ranges, and decompresses them into one temporary file.
+ * @param name labels the work in the progress display */
   DiskFileRange unpacked(List<DiskFileRange> parts, String name, Compression compression)
       throws IOException, ImageRefusedException {
     try (InputStream packed = read(parts, name, "unpacking");
@@ -235,7 +236,7 @@ public final class ImportWorkspace implements AutoCloseable {
     return file.path();
   }
 
-  /** The reason of a failure, with advice if the directory is full. */
+  /** Returns the exception's message for the user. If the temporary directory is full, appends its free space and a hint to use {@code --temp-dir}. */
   String explain(IOException problem) {
     String reason = String.valueOf(problem.getMessage());
     return reason.contains("No space left") || reason.contains("File too large")

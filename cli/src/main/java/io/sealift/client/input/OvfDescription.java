@@ -35,12 +35,9 @@ final class OvfDescription {
 
   private final List<XmlElement> elements;
 
-  /**
-   * A virtual disk.
-   *
-   * @param format a URL that names the file's format, or an empty text
-   * @param file empty for a blank disk
-   */
+  /** A disk as the OVF file declares it.
+ * @param format the URL by which OVF identifies the disk file's format, such as that of the VMDK specification; an empty string if none is given
+ * @param file the file with the disk's content; empty for a blank disk */
   record VirtualDisk(String id, long capacityBytes, String format, Optional<FileReference> file) {
     Optional<ImageFormat> statedFormat() {
       if (format.contains("vmdk")) {
@@ -68,10 +65,10 @@ final class OvfDescription {
         "it describes several machines; export each one as its own OVA");
   }
 
-  /** Returns 1 to 17 disks, in the order of the description. */
+  /** Returns the disks in the order in which the OVF file lists them. Refuses a file with no disk, or with more than an image can have (17). */
   List<VirtualDisk> disks() throws ImageRefusedException {
-    // Accept any parent that ends in "Section", because oVirt states the section's type in an
-    // attribute.
+    // Disks are normally listed in <DiskSection>, but oVirt writes <Section> with a type attribute.
+    // Accept both.
     List<XmlElement> listed =
         Stream.concat(named("Disk"), named("SharedDisk"))
             .filter(disk -> disk.parent().endsWith("Section"))
@@ -111,10 +108,7 @@ final class OvfDescription {
     return List.copyOf(disks.values());
   }
 
-  /**
-   * Whether a different disk occupies address 0 of this disk's controller, so that this disk may
-   * not be the boot disk.
-   */
+  /** Whether another disk is in the first slot ({@code AddressOnParent} 0) of this disk's controller. If so, the VM might boot from that disk instead of this one. */
   boolean isAttachedLater(VirtualDisk disk) {
     List<Map<String, String>> drives =
         items().stream().filter(item -> diskOf(item).isPresent()).toList();

@@ -11,14 +11,9 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Optional;
 
-/**
- * A file on standard input. It is written to a temporary file first, because a retry reads segments
- * again.
- *
- * @param sizeBytes the required size of the input. Without it, the failure of the program that
- *     writes to the pipe looks like the end of the file
- * @param checksum the required checksum of the input
- */
+/** Reads an import's disk image from standard input into a temporary file, because a pipe cannot be read again when a segment is retried.
+ * @param sizeBytes the expected size of the input. Without it, a crash of the program that writes to the pipe looks like a normal end of file
+ * @param checksum the expected checksum of the input */
 public record StdinDisk(InputStream input, Optional<Long> sizeBytes, Optional<Checksum> checksum) {
   /** The file name that means standard input. */
   public static final Path ARGUMENT = Path.of("-");

@@ -16,12 +16,8 @@ import org.xml.sax.Attributes;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/**
- * An element of an untrusted XML file. Names have no namespace, because the versions of OVF use
- * different ones.
- *
- * @param parent the name of the element around it
- */
+/** An element of an untrusted XML file. Namespaces are stripped from all names, because each OVF version uses different namespaces.
+ * @param parent the name of the element around it */
 record XmlElement(String parent, String name, Map<String, String> attributes, StringBuilder text) {
   private static final int MAX_ELEMENTS = 100_000;
 
@@ -31,10 +27,7 @@ record XmlElement(String parent, String name, Map<String, String> attributes, St
         .filter(value -> !value.isEmpty());
   }
 
-  /**
-   * Returns all elements in the order of the file. A file with a document type is refused, so it
-   * can have no entities.
-   */
+  /** Parses XML into a flat list of all elements, in document order. Refuses a {@code DOCTYPE} declaration, which rules out XXE and entity expansion attacks. */
   static List<XmlElement> parse(byte[] xml) throws ImageRefusedException {
     Collector collector = new Collector();
     try {

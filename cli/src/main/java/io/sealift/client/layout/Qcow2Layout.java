@@ -31,7 +31,7 @@ public final class Qcow2Layout implements ExportFileLayout {
   private static final int ENTRIES = CLUSTER_BYTES / Long.BYTES;
   private static final int REFCOUNTS = CLUSTER_BYTES / Short.BYTES;
 
-  /** Marks an entry whose cluster has a refcount of 1. */
+  /** The qcow2 flag {@code QCOW_OFLAG_COPIED} of an L1 or L2 table entry: the cluster has a refcount of 1, so it can be written in place. */
   private static final long COPIED = 1L << 63;
 
   private final long diskBytes;
@@ -42,7 +42,7 @@ public final class Qcow2Layout implements ExportFileLayout {
   private final List<BitSet> tables;
   private final int[] clustersBefore;
 
-  // The first cluster of each part of the file.
+  // The fields below hold the cluster number at which each section of the qcow2 file starts.
   private static final int L1_TABLE = 1;
   private final int refcountTable;
   private final int refcountBlocks;
@@ -50,7 +50,9 @@ public final class Qcow2Layout implements ExportFileLayout {
   private final int data;
   private final int end;
 
-  /** Lays out a disk of this size, with these blocks of data in any order. */
+  /** Computes where each table and data cluster goes in the qcow2 file.
+ * @param diskBytes the virtual disk's size
+ * @param dataBlocks the disk's non-zero blocks, in any order */
   public Qcow2Layout(long diskBytes, Collection<BlockSet> dataBlocks) {
     this.diskBytes = diskBytes;
     SortedMap<Integer, BitSet> used = usedEntries(dataBlocks);
@@ -125,7 +127,7 @@ public final class Qcow2Layout implements ExportFileLayout {
     return position(tableIndexes[table] * ENTRIES + entry) + filePosition % CLUSTER_BYTES;
   }
 
-  /** Returns the index of the n-th set bit, where n is {@code before}, counted from 0. */
+  /** Returns the index of the 1-bit that has exactly {@code before} 1-bits below it. For example, with the bits 2, 5 and 9 set, {@code before == 1} yields 5. */
   private static int setBit(BitSet bits, int before) {
     int left = before;
     int start = bits.nextSetBit(0);

@@ -4,11 +4,7 @@ import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.FailureException;
 import java.util.List;
 
-/**
- * The disks of an {@link NbdServer}. Many threads call all methods at once. A call may wait without
- * a limit, but must end when its thread is interrupted. Clients see the message of a failure. They
- * get {@code EPERM} for {@code FailureCode.TICKET_REFUSED}, and {@code EIO} for all other codes.
- */
+/** Supplies the disks that an {@link NbdServer} serves. Implementations must be thread-safe. A call may block indefinitely, but must end when its thread is interrupted. If a call fails, the NBD client gets the exception's message, with {@code EPERM} for {@code FailureCode.TICKET_REFUSED} and {@code EIO} for all other codes. */
 public interface NbdExports {
   /**
    * Lists the names of the exports.
@@ -25,11 +21,8 @@ public interface NbdExports {
    */
   Export open(String name) throws FailureException;
 
-  /**
-   * A disk that never changes. Its holes are zeros.
-   *
-   * @param release a cleanup callback that the server runs once, after the last read has ended
-   */
+  /** A disk that is opened for one NBD connection. Its content must never change, and its holes must read as zeros.
+ * @param release a cleanup callback that the server runs once, after the last read has ended */
   record Export(FileDisk.SparseFile disk, Runnable release) implements AutoCloseable {
     @Override
     public void close() {

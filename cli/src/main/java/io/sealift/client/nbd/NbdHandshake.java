@@ -27,11 +27,9 @@ final class NbdHandshake implements AutoCloseable {
   private Optional<String> nameWithAllocation = Optional.empty();
   private Optional<NegotiatedSession> agreement = Optional.empty();
 
-  /**
-   * The export and the protocol extensions that the client has negotiated.
-   *
-   * @param allocation whether the client may ask for the holes
-   */
+  /** The export and the protocol extensions that the client has negotiated.
+ * @param structured whether the client accepts NBD structured replies
+ * @param allocation whether the client may ask which ranges of the disk are holes */
   record NegotiatedSession(NbdExports.Export export, boolean structured, boolean allocation) {}
 
   NbdHandshake(NbdMessageChannel wire, NbdExports exports) {
@@ -39,7 +37,7 @@ final class NbdHandshake implements AutoCloseable {
     this.exports = exports;
   }
 
-  /** Answers options until the client has chosen an export. Empty if the client gives up. */
+  /** Runs the NBD handshake: answers the client's option requests until it has chosen an export. Returns empty if the client aborts. */
   Optional<NegotiatedSession> run() throws IOException {
     wire.send(
         ByteBuffer.allocate(18)
@@ -149,7 +147,7 @@ final class NbdHandshake implements AutoCloseable {
       nameWithAllocation = matches ? Optional.of(name) : Optional.empty();
     }
     if (matches) {
-      // Overwrite the string's length prefix with the context id, as this reply requires.
+      // The reply is a 4-byte context id and the name, so the id replaces the length prefix.
       reply(
           NbdProtocol.REP_META_CONTEXT,
           NbdMessageChannel.counted(NbdProtocol.ALLOCATION, 0)

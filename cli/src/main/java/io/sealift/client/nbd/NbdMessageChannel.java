@@ -39,7 +39,7 @@ record NbdMessageChannel(ByteChannel channel) {
     }
   }
 
-  /** Sends the bytes before the buffer's position. */
+  /** Flips a buffer that the caller has just filled, and sends all of its content. */
   void send(ByteBuffer filled) throws IOException {
     filled.flip();
     while (filled.hasRemaining()) {

@@ -144,8 +144,8 @@ final class NbdReplyWriter {
           wire.send(message.clear().put(data, 0, length));
         }
       } finally {
-        // Close while holding the lock, or the client would take the next reply for the rest of
-        // this one.
+        // The reply is incomplete. Close before releasing the lock, or the client would read
+        // another thread's reply as the rest of this one.
         if (position < request.end()) {
           wire.channel().close();
         }

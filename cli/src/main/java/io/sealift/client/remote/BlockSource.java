@@ -14,7 +14,7 @@ interface BlockSource {
    */
   void awaitPermission() throws FailureException, InterruptedException;
 
-  /** Tries once to get up to {@link BlockReadRequest#MAX_BYTES} of blocks, in ascending order. */
+  /** Fetches the blocks without retrying, and passes them to {@code writer} in ascending order. They may total at most {@link BlockReadRequest#MAX_BYTES}. */
   void fetch(BlockSet blocks, SegmentWriter writer) throws IOException, InterruptedException;
 
   /**

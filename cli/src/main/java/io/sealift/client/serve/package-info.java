@@ -1,4 +1,4 @@
-/** Offers images to hypervisors as disks over NBD. {@code client.remote} reads them. */
+/** Exports the disks of images to hypervisors over NBD. The package {@code client.remote} fetches their blocks from the agents. */
 @NullMarked
 package io.sealift.client.serve;
 

@@ -133,7 +133,7 @@ public final class SiteClient {
     return catalog(images(SiteImageCatalog.choiceFor(text))).find(text);
   }
 
-  /** Describes the image with this id, or the copy that has replaced it. */
+  /** Returns the description of the image with this id. If the id belongs to a failed or lost copy, describes the image that has replaced it. */
   public ImageJson describe(ImageId id) throws IOException, InterruptedException {
     return catalog(images(new ImageSelector(Optional.empty(), Optional.of(id)))).find(id).image();
   }
@@ -205,7 +205,7 @@ public final class SiteClient {
         new IOException(
             "no agent of region %s is known; log in again when the link is up".formatted(region()));
     List<SiteAgentJson> agents = new ArrayList<>(saved.agents());
-    // Spreads the hosts over the agents.
+    // Try the agents in random order, so that the site's hosts do not all load the same one.
     Collections.shuffle(agents);
     for (SiteAgentJson agent : agents) {
       try {

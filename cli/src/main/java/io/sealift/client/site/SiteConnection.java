@@ -36,7 +36,7 @@ import java.util.Map;
  */
 record SiteConnection(
     SiteAgentJson agent, HttpTarget server, Greeting greeting, HostAccessKeyProof proof) {
-  /** The TCP connect timeout. The agent is at the same site, so this allows for one lost packet. */
+  /** The TCP connect timeout. It is short, because the agent is at the same site, but long enough for TCP to resend one lost packet after a second. */
   private static final Duration REACH = Duration.ofMillis(1500);
 
   /** The response timeout. It is generous, because many VMs start at once after a power cut. */
@@ -57,8 +57,8 @@ record SiteConnection(
             new AgentDialers(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
     List<IOException> problems = new ArrayList<>();
     while (true) {
-      // Try the agent's addresses until the peer proves its identity, because in this network an
-      // address may belong to a different machine.
+      // Try each address until the peer proves that it is the agent. An address from another of the
+      // agent's networks may lead to a different machine in this host's network.
       Dialer rest = new Dialer(left);
       var anybody =
           new HttpTarget(rest, LeafCertificateChecker.context(any -> {}).getSocketFactory());

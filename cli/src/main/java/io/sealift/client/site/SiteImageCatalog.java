@@ -75,7 +75,7 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     }
   }
 
-  /** Returns the query for the images that {@link #find} needs to resolve this text. */
+  /** Returns the filter with which to request images from an agent, so that {@link #find} can resolve {@code text}. It selects by id for a full id, by name for a name such as {@code web:7}, and all images for an id prefix. */
   static HostApi.ImageSelector choiceFor(String text) {
     if (WHOLE_ID.matcher(text).matches()) {
       return new HostApi.ImageSelector(Optional.empty(), Optional.of(new ImageId(text)));
@@ -115,8 +115,8 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(entry -> entry.image().owner().value().equals(owner))
-        // A name without an account prefix matches only the caller's own images. Recognize them by
-        // keyName, which only the owner sees, because the cached account id may be wrong.
+        // A name without "ACCOUNT/" means the caller's own image. The cached account id may be
+        // wrong, so also require keyName, a field that only an image's owner receives.
         .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
         .filter(entry -> entry.image().name().equals(name.name()))
         .filter(entry -> isVersion(name, entry))
@@ -157,7 +157,7 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     return new ImageFound(image, List.of(image), notice);
   }
 
-  /** Finds the image with this id, or the copy that has replaced it. */
+  /** Finds the image with this id. If the id belongs to a failed or lost copy, which a linked disk may still name, finds the image that has replaced it. */
   SiteImage find(ImageId id) throws RestFailure {
     return images.stream()
         .filter(entry -> entry.hasId(id))

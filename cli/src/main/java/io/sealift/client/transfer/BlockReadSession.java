@@ -43,14 +43,9 @@ public final class BlockReadSession implements AutoCloseable {
     this.key = key;
   }
 
-  /**
-   * Gets up to {@link BlockReadRequest#MAX_BYTES} of blocks, in ascending order.
-   *
-   * @throws TransferRefusedException if the agent cannot decrypt the next block, or sends a wrong
-   *     one
-   * @throws AgentBusyException if this session may succeed later. Any other failure needs a new
-   *     session
-   */
+  /** Fetches the blocks from the agent, verifies them, and passes them to {@code writer} in ascending order. They may total at most {@link BlockReadRequest#MAX_BYTES}.
+ * @throws TransferRefusedException if the agent cannot decrypt the next block, or sends a wrong one
+ * @throws AgentBusyException if the agent is busy; retry with this session. After any other failure, open a new session */
   public void read(DiskHashes disk, BlockSet blocks, SegmentWriter writer) throws IOException {
     BlockReadRequest request =
         new BlockReadRequest(
@@ -106,7 +101,7 @@ public final class BlockReadSession implements AutoCloseable {
     }
   }
 
-  /** Closes the connections. Running requests continue. */
+  /** Closes the idle connections. Requests in progress are not aborted. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -98,12 +98,9 @@ final class SegmentTransferRunner {
         throws IOException, InterruptedException, FailureException;
   }
 
-  /**
-   * Transfers the given segments in parallel. Calls {@code show} regularly on the calling thread,
-   * and {@code retrying} once when segments begin to fail again and again.
-   *
-   * @param show returns the number of bytes transferred so far, including partial segments
-   */
+  /** Transfers the segments in parallel, by calling {@code mover} for each.
+ * @param show updates the progress display, and returns the bytes transferred so far, including partial segments; called regularly on the calling thread
+ * @param retrying gets the error message once when segments begin to fail repeatedly */
   void run(
       List<SegmentRef> pieces, TransferAction mover, LongSupplier show, Consumer<String> retrying)
       throws IOException, InterruptedException {
@@ -128,7 +125,7 @@ final class SegmentTransferRunner {
         }
         isReported = !reason.isEmpty();
         long done = show.getAsLong();
-        // Any progress resets the timeout, because one segment may take longer on a slow link.
+        // Any new byte resets the timeout: on a slow link, one segment can outlast the timeout.
         if (done > before) {
           lastSuccess.set(System.nanoTime());
         }

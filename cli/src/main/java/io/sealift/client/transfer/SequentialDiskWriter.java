@@ -32,10 +32,7 @@ final class SequentialDiskWriter {
     layout.writeHead((bytes, position) -> append(bytes));
   }
 
-  /**
-   * Registers the blocks of the segment that is downloaded next. Writes the preceding zeros now, so
-   * that they do not stall the agent's connection later.
-   */
+  /** Announces which blocks the next segment download will deliver. Writes the zeros before the first of them right away, because writing a long gap during the download would stall the connection to the agent. */
   void expect(BlockSet blocks) throws LocalFileException {
     for (int block : blocks.numbers()) {
       awaited.add(layout.filePosition(blocks.geometry().blockOffset(blocks.segment(), block)));

@@ -1,6 +1,6 @@
 package io.sealift.client.transfer;
 
-/** Receives the progress of a transfer. Blocks of zeros are not sent, and count as no work. */
+/** A listener for the progress of an upload or download. Its byte counts exclude blocks of zeros, which are not sent. */
 @FunctionalInterface
 public interface TransferProgress {
   /**

@@ -88,7 +88,7 @@ public final class BlockHashes {
     return blocks.and(equal);
   }
 
-  /** Whether both lists describe the same bytes. */
+  /** Whether both objects list the same block numbers with the same hashes. */
   public boolean isSameAs(BlockHashes other) {
     return MessageDigest.isEqual(encode(), other.encode());
   }

@@ -59,9 +59,8 @@ public final class DiskHashes {
     }
   }
 
-  /**
-   * Builds the list from distinct segments, in any order. Segments without data may be left out.
-   */
+  /** Collects a disk's segment hashes, and computes its digest from them.
+ * @param segments each segment at most once, in any order; segments of only zeros are optional */
   public DiskHashes(SnapshotGeometry geometry, Collection<Segment> segments) {
     this.geometry = geometry;
     this.segments =
@@ -130,10 +129,8 @@ public final class DiskHashes {
     return digest;
   }
 
-  /**
-   * Returns 32 bytes that only a holder of this disk can compute. The digest does not reveal them,
-   * so a region that only claims the digest does not know them.
-   */
+  /** Derives a 32-byte secret from the disk's segment hashes, so that only a holder of the disk can compute it. A region that knows the digest, but does not have the disk, cannot.
+ * @param purpose a label; different labels give independent secrets */
   public byte[] secret(String purpose) {
     return Hashes.hmacSha256(Hashes.newSha256().digest(encode()), "sealift secret 1", purpose);
   }

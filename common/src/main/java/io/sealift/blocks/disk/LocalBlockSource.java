@@ -2,10 +2,7 @@ package io.sealift.blocks.disk;
 
 import io.sealift.model.FailureException;
 
-/**
- * Blocks that a receiver may have already. They are not trusted, so the receiver checks each block
- * against its hash.
- */
+/** Supplies blocks from data that the receiver already has, such as an older version, so that they need not be transferred. They might be wrong, so the receiver checks each against its hash. */
 public interface LocalBlockSource {
   /**
    * Returns the wanted blocks that may already exist locally, at the same disk offset.

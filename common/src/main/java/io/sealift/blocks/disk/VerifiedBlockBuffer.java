@@ -100,7 +100,7 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
     return length;
   }
 
-  /** Whether the block has arrived compressed. Its frame can then be stored as it is. */
+  /** Whether {@link #frame} holds zstd data rather than the plain block. If so, a writer can store it without compressing the block again. */
   public boolean isCompressed() {
     return frameLength < length;
   }

@@ -13,11 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The base of a delta transfer: an older version of the disk, with data that need not be sent
- * again. Damaged data in the base counts as absent, so more is sent, and the result is the same.
- * Used by one thread at a time.
- */
+/** Reads the base of a delta transfer: an older version of the disk, whose data need not be sent again. Damaged parts of the base are treated as missing and are transferred instead, so they never affect the new disk. Used by one thread at a time. */
 public final class DeltaBase implements LocalBlockSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(DeltaBase.class);
   private static final long NOWHERE = -1;
@@ -41,10 +37,7 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
   private byte[] held = {};
   private int heldLength;
 
-  /**
-   * Opens the disk of an older version. It is called repeatedly, from any thread, to check that the
-   * disk may still be read.
-   */
+  /** Opens the disk of an older version. {@link DeltaBase} calls it again every few seconds, from any thread, to notice if access has ended, for example because the disk's key was disabled. */
   @FunctionalInterface
   public interface Opener {
     /**
@@ -65,13 +58,9 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return new DeltaBase(Optional.empty());
   }
 
-  /**
-   * Opens an older version. Returns an empty base if that fails, or if its blocks have other sizes.
-   *
-   * @param newer the geometry of the disk that is received
-   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
-   *     KEY_SERVICE_UNAVAILABLE}
-   */
+  /** Opens an older version. Returns an empty base if that fails, or if its block or segment size differs from that of {@code newer}.
+ * @param newer the geometry of the disk that is received
+ * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE} */
   public static DeltaBase open(Opener opener, SnapshotGeometry newer) throws FailureException {
     try {
       Disk disk = opener.open();
@@ -91,12 +80,8 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return new DeltaBase(Optional.of(new OpenDisk(disk, () -> disk)));
   }
 
-  /**
-   * Whether an older version exists, and may still be read.
-   *
-   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
-   *     KEY_SERVICE_UNAVAILABLE}
-   */
+  /** Whether there is an older version that can still be opened. Checks this every few seconds, and stays false once opening has failed, for example because the key was disabled.
+ * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE} */
   public boolean isPresent() throws FailureException {
     if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
       try {
@@ -167,7 +152,7 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return opened.map(own -> own.disk().maxDataBytes()).orElse(0L);
   }
 
-  /** The older version's block size, or an arbitrary value if there is no older version. */
+  /** The older version's block size in bytes, or {@link Integer#MAX_VALUE} if there is no older version. */
   int blockBytes() {
     return opened.map(own -> own.disk().geometry().blockSizeBytes()).orElse(Integer.MAX_VALUE);
   }
@@ -177,10 +162,7 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return disk().geometry();
   }
 
-  /**
-   * Rethrows an outage of the store or key service, because waiting is cheaper than sending
-   * everything over a slow link.
-   */
+  /** Rethrows {@code cause} if the store or key service is down. After other failures, the transfer sends the data that it could not reuse; but waiting for an outage to end is cheaper than sending everything over a slow link. */
   private static void requireNoOutage(FailureException cause) throws FailureException {
     if (cause.code().isServiceOutage()) {
       throw cause;

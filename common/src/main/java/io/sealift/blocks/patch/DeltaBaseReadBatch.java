@@ -45,8 +45,8 @@ final class DeltaBaseReadBatch {
    * hash check.
    */
   void run(DeltaBase older, StopSignal stop) throws FailureException {
-    // Split the reads at block boundaries. Otherwise overlapping reads could load the same two
-    // blocks in turn thousands of times.
+    // Split the reads at block boundaries. DeltaBase caches only one block, so many reads across
+    // one boundary would otherwise reload both blocks each time.
     List<Read> pieces = new ArrayList<>();
     int blockBytes = older.blockBytes();
     for (Read read : reads) {

@@ -40,7 +40,7 @@ import java.util.TreeMap;
  * </pre>
  */
 public final class FingerprintExchange implements AutoCloseable {
-  /** The longest answer that a sender may ask for, in bytes. */
+  /** The maximum size of one response with page fingerprints, in bytes. The sender splits its requests to stay within it. */
   public static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /**
@@ -52,10 +52,7 @@ public final class FingerprintExchange implements AutoCloseable {
   static final byte OUTLINE = 'O';
   static final byte PRINTS = 'P';
 
-  /**
-   * For each changed byte, the sender may request fingerprints of this many old bytes. Fingerprints
-   * then cost at most 5 % of the change.
-   */
+  /** The sender requests fingerprints for at most this many bytes of the older version per changed byte. Fingerprints take 0.3 % of the data that they cover, so they add at most 5 % to the size of the change. */
   private static final int OLD_BYTES_PER_CHANGED = 16;
 
   /** Supplies the block hashes of the disk that is being sent, one segment at a time. */
@@ -78,7 +75,7 @@ public final class FingerprintExchange implements AutoCloseable {
   private final int answerBytes;
   private final Deque<BlockSet> wanted = new ArrayDeque<>();
 
-  /** The old blocks that are also in the newer disk, at the same place, by segment. */
+  /** Maps each segment number to the blocks that have the same checksum in the older and the newer disk. */
   private final Map<Integer, BlockSet> unchanged = new TreeMap<>();
 
   private long wantedBytes;
@@ -87,13 +84,9 @@ public final class FingerprintExchange implements AutoCloseable {
   private OptionalInt nextSegment = OptionalInt.of(0);
   private List<BlockSet> asked = List.of();
 
-  /**
-   * Starts an exchange.
-   *
-   * @param directory for the {@link FingerprintTable}
-   * @param answerBytes the longest answer that the connection can carry: {@link #MAX_OUTLINE_BYTES}
-   *     to {@link #MAX_ANSWER_BYTES}
-   */
+  /** Prepares the sender's side of an exchange for the disk {@code newer}.
+ * @param directory where the {@link FingerprintTable} creates its temporary file
+ * @param answerBytes the largest response that the connection can carry, between {@link #MAX_OUTLINE_BYTES} and {@link #MAX_ANSWER_BYTES} */
   public FingerprintExchange(
       DiskHashes newer, PageHasher pages, ReuseGranularity reuse, Path directory, int answerBytes) {
     this.newer = newer;
@@ -127,11 +120,7 @@ public final class FingerprintExchange implements AutoCloseable {
     return table;
   }
 
-  /**
-   * Returns the blocks of a segment that are unchanged in the receiver's older version. A patch
-   * must omit them: the {@link #table} may lack their fingerprints, so they would be sent in full.
-   * Any thread may call this when the exchange is complete.
-   */
+  /** Returns the blocks of a segment that are identical in the newer disk and the receiver's older version. Leave them out of the patch: the {@link #table} might lack their fingerprints, and the encoder would then send them as new data. Thread-safe once the exchange is complete. */
   public BitSet unchangedIn(int segment) {
     return Optional.ofNullable(unchanged.get(segment))
         .map(BlockSet::toBitSet)
@@ -237,10 +226,7 @@ public final class FingerprintExchange implements AutoCloseable {
     return equal;
   }
 
-  /**
-   * Returns a 32-bit checksum for comparing blocks. A collision only causes one block to be sent
-   * whole.
-   */
+  /** Shortens a block's SHA-256 to the 32-bit checksum by which sender and receiver find unchanged blocks. A collision is harmless: the reused block fails its hash check, and is then sent whole. */
   static int mark(PageHasher pages, BlockHashes hashes, int block) {
     return (int) pages.hash(hashes.of(block), 0, BlockHash.LENGTH);
   }

@@ -24,26 +24,23 @@ public final class PatchBuffers {
   /** Provides buffers for as long as it takes to encode or apply one patch window. */
   @FunctionalInterface
   public interface Lender {
-    /**
-     * Runs the work when buffers are free. The work must not wait for a network.
-     *
-     * @throws FailureException if the work fails, or the wait for buffers is stopped
-     */
+    /** Waits until a set of buffers is free, and runs {@code work} with it. The work must not block on network I/O, because other transfers wait for the buffers.
+ * @throws FailureException if the work fails, or the wait for buffers is stopped */
     void lend(Work work) throws FailureException;
   }
 
-  /** Work on one patch window. */
+  /** A callback that encodes or applies one patch window with borrowed buffers. */
   @FunctionalInterface
   public interface Work {
     void run(PatchBuffers buffers) throws FailureException;
   }
 
-  /** An array that is reused. */
+  /** A reusable byte array that grows on demand, and is zeroed before each use. */
   static final class Buffer {
     private byte[] bytes = {};
     private int used;
 
-    /** Returns an array that starts with this many zeros. Earlier results become invalid. */
+    /** Returns the internal array, zeroed and at least {@code length} bytes long. This wipes the array that the previous call returned. */
     byte[] zeros(int length) {
       Arrays.fill(bytes, 0, used, (byte) 0);
       used = length;

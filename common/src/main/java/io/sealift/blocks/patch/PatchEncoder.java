@@ -32,7 +32,7 @@ public record PatchEncoder(
    */
   private static final int AROUND = 8;
 
-  /** Takes the windows of a patch, in the order of their blocks. */
+  /** A callback that receives each encoded patch window, in ascending block order. */
   @FunctionalInterface
   public interface Sink {
     void accept(PatchWindow unit) throws FailureException;
@@ -163,7 +163,7 @@ public record PatchEncoder(
     return taken;
   }
 
-  /** Returns the old pages that probably resemble the new bytes of a block. */
+  /** Returns the numbers of the older version's pages that probably resemble a block's unmatched bytes. They go into the zstd dictionary with which those bytes are compressed. */
   private static Set<Long> near(
       PageMatcher matcher, List<PatchInstruction> steps, int start, long[] places)
       throws FailureException {

@@ -18,7 +18,7 @@ record PatchInstruction(int length, long from) {
     return from >= 0;
   }
 
-  /** Returns a part of this instruction. */
+  /** Returns an instruction that produces only {@code bytes} bytes of this one's output, starting at {@code offset}. */
   PatchInstruction slice(int offset, int bytes) {
     return new PatchInstruction(bytes, isCopy() ? from + offset : from);
   }

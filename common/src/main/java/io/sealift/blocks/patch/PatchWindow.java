@@ -32,10 +32,7 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
    */
   static final int PADDING = 4096;
 
-  /**
-   * The usual limit for the new bytes of a patch window. It is small, because an interruption loses
-   * the window in transit.
-   */
+  /** The maximum number of bytes in a patch window that are not copied from the older version, unless one block is larger. It is small, because an interrupted window must be sent again in full. */
   private static final int NEW_BYTES = 2 << 20;
 
   /**
@@ -52,7 +49,7 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
     return Math.max(NEW_BYTES, geometry.blockSizeBytes());
   }
 
-  /** The length of the longest patch window of this disk, in bytes. */
+  /** Returns the maximum encoded size of a patch window for a disk with this geometry, in bytes. */
   public static int maxBytes(SnapshotGeometry geometry) {
     return maxNewBytes(geometry) + PLAN_BYTES;
   }

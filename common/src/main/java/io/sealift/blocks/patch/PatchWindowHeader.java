@@ -27,10 +27,7 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
   private static final int DIGIT_MASK = 0x7F;
   private static final int MORE = 0x80;
 
-  /**
-   * Limits the instructions, because each may cost the read of an old block. An honest encoder
-   * needs at most three for a page.
-   */
+  /** The most patch instructions that a window may have per page of output. Each instruction can make the receiver read a block of the older version, so a hostile sender could waste its time with many. An honest encoder stays within this limit. */
   private static final int MAX_STEPS_PER_PAGE = 3;
 
   int newBytes() {

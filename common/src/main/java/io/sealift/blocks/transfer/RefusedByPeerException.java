@@ -3,7 +3,7 @@ package io.sealift.blocks.transfer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 
-/** The other side of a {@link SealedChannel} has refused the transfer. The refusal is authentic. */
+/** Thrown if the peer of a {@link SealedChannel} refuses the transfer. The refusal arrived as an authenticated message, so no third party can have forged it. */
 public final class RefusedByPeerException extends FailureException {
   private final int status;
 

@@ -28,10 +28,7 @@ import java.util.function.LongConsumer;
 public final class SealedChannel implements AutoCloseable {
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /**
-   * The limit for short messages: the size of the largest segment's hashes. Requests and refusals
-   * are shorter.
-   */
+  /** The default size limit of a received message. It fits the block hashes of the largest segment; requests and refusals are shorter. Blocks and patch windows have their own limits. */
   private static final int MAX_MESSAGE_BYTES = BlockHashes.MAX_BYTES;
 
   /**
@@ -40,7 +37,7 @@ public final class SealedChannel implements AutoCloseable {
    */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How long the other side may work between two messages. */
+  /** The longest wait for the peer's next message. Keep-alives do not extend it. */
   private static final Duration MAX_WORK = Duration.ofMinutes(15);
 
   /**
@@ -48,12 +45,8 @@ public final class SealedChannel implements AutoCloseable {
    * is broken or silent.
    */
   public interface ByteTransport {
-    /**
-     * Sends the buffer up to its position. The caller must not change the buffer until the next
-     * call has returned.
-     *
-     * @throws FailureException if the connection breaks or times out
-     */
+    /** Sends the bytes from index 0 to the buffer's position; do not flip it first. Sending can continue in the background, so the buffer must stay unchanged until the next {@code write} has returned.
+ * @throws FailureException if the connection breaks or times out */
     void write(ByteBuffer frame) throws FailureException;
 
     /**
@@ -77,17 +70,17 @@ public final class SealedChannel implements AutoCloseable {
   enum Kind {
     /** The sender's first message: the {@link BlockHashes} of the segment. */
     BLOCK_LIST(1),
-    /** The receiver requests the blocks in a bitmap. Each block follows as one message. */
+    /** The receiver sends a bitmap of wanted blocks, and gets one {@link #BLOCK} for each. */
     WANT_BLOCKS(2),
-    /** One block. The message is compressed if it is shorter than the block's plain length. */
+    /** Carries one block: zstd data if shorter than the block, and otherwise the plain bytes. */
     BLOCK(3),
-    /** The receiver requests a patch for the blocks in a bitmap. The patch may omit some blocks. */
+    /** The receiver sends a bitmap of blocks that it wants as a patch, which may omit some. */
     WANT_UNITS(4),
-    /** A {@link PatchWindow}. An empty message follows the last one. */
+    /** Carries one {@link PatchWindow}. An empty message of this kind ends the patch. */
     UNIT(5),
     /** The receiver's last message: it has all blocks. */
     DONE(6),
-    /** The agent's last message: an HTTP status (2 bytes) and the reason. */
+    /** The agent aborts the transfer, with an HTTP status (2 bytes) and the reason as text. */
     REFUSAL(7),
     /** A keep-alive: its sender is still working, so the peer must keep waiting. */
     WAIT(8),
@@ -110,7 +103,8 @@ public final class SealedChannel implements AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
   record Message(Kind kind, byte[] bytes) {}
 
-  /** Describes a received message that is still encrypted, in the buffer {@link #arrived}. */
+  /** Describes a received message that is still encrypted, in the buffer {@link #arrived}.
+ * @param nanos how long its body took to arrive, for measuring the link's speed */
   private record Frame(Kind kind, int length, long nanos) {}
 
   private final ByteTransport wire;
@@ -200,12 +194,12 @@ public final class SealedChannel implements AutoCloseable {
     storedListener = listener;
   }
 
-  /** Receives a short message of any kind. */
+  /** Receives the next message, of any kind and up to {@link #MAX_MESSAGE_BYTES}. */
   Message receive() throws FailureException {
     return receive(MAX_MESSAGE_BYTES);
   }
 
-  /** Receives a message of any kind. */
+  /** Receives and decrypts the next message, skipping keep-alives and progress reports. Its size limit is the larger of {@code maxBytes} and {@link #MAX_MESSAGE_BYTES}. */
   Message receive(int maxBytes) throws FailureException {
     Frame frame = next(maxBytes);
     return new Message(frame.kind(), open(frame));
@@ -230,7 +224,9 @@ public final class SealedChannel implements AutoCloseable {
     }
   }
 
-  /** Receives this block, which has {@code length} plain bytes. */
+  /** Receives the next message as block number {@code block}, and passes it to {@code arrivals}.
+ * @param length the block's uncompressed size, which the message must not exceed
+ * @return the message's size and transfer time, for measuring the link's speed */
   LinkSpeedEstimator.Sample receiveBlock(
       int block, int length, SegmentSource.BlockConsumer arrivals) throws FailureException {
     Frame frame = next(length);
@@ -269,10 +265,7 @@ public final class SealedChannel implements AutoCloseable {
     return frame;
   }
 
-  /**
-   * Throws after the timeout, so that keep-alives or a trickle of bytes cannot block this side
-   * without a limit.
-   */
+  /** Throws if this side has waited longer than {@code maxWork}. Otherwise the peer could keep it waiting forever, by sending keep-alives or a trickle of bytes. */
   private void requireProgress() throws FailureException {
     if (System.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
       throw new FailureException(
@@ -320,8 +313,8 @@ public final class SealedChannel implements AutoCloseable {
     if (arrived.length < length + TransferCipher.TAG_LENGTH) {
       arrived = new byte[length + TransferCipher.TAG_LENGTH];
     }
-    // Send keep-alives during a long message: on a slow link it may take minutes, while its sender
-    // already waits for the response.
+    // Send keep-alives while receiving a large message. On a slow link that can take minutes,
+    // and the peer, which has finished writing, would time out waiting for our response.
     StopSignal waiting =
         kind == Kind.BLOCK || kind == Kind.UNIT || kind == Kind.ANSWER ? whileWorking() : stop;
     wire.read(

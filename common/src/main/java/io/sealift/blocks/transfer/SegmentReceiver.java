@@ -85,8 +85,8 @@ public final class SegmentReceiver {
   public synchronized void take(LocalBlockSource local) throws FailureException {
     for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
       stop.check();
-      // Hash the block itself, and do not trust the stored hash. Other regions have the older
-      // version's data key, and may be able to write to its bucket.
+      // Hash the block itself, instead of trusting its stored hash. Another region could have
+      // forged both, if it has the older version's data key and can write to its bucket.
       if (buffer.tryLoad(hashes, block, into -> local.readFrame(blocks.segment(), block, into))) {
         write();
       }

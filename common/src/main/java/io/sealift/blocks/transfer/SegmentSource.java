@@ -19,7 +19,7 @@ public interface SegmentSource {
    */
   LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer arrivals) throws FailureException;
 
-  /** Takes blocks that have arrived. */
+  /** The callback to which {@link #fetch} passes each received block. */
   @FunctionalInterface
   interface BlockConsumer {
     /**

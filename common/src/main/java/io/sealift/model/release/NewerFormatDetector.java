@@ -24,7 +24,8 @@ public final class NewerFormatDetector {
 
   /**
    * Throws if the text's prefix shows a newer format version than {@code known}. Meant for
-   * constructors that cannot throw a checked exception.
+   * constructors that cannot throw a checked exception. 
+ * @param known the prefix of format version 1, such as {@code sl1-}
    *
    * @throws IllegalArgumentException with a {@link NewerReleaseException} as its cause
    */

@@ -39,12 +39,12 @@ public record Dialer(List<DialRoute> ways) {
     ways = ways.stream().distinct().toList();
   }
 
-  /** Dials all addresses of a name, without a proxy. */
+  /** Returns a dialer that tries all IP addresses of the server's host name, without a proxy. */
   public static Dialer of(Endpoint server) {
     return of(List.of(server));
   }
 
-  /** Dials all endpoints of one server, without a proxy. */
+  /** Returns a dialer that tries these alternative addresses of one server, without a proxy. */
   public static Dialer of(List<Endpoint> endpoints) {
     return new Dialer(
         endpoints.stream().map(each -> DialRoute.of(each, Optional.empty())).toList());
@@ -76,8 +76,8 @@ public record Dialer(List<DialRoute> ways) {
                 way.endpoint(), proxies.proxyFor(URI.create("https://" + way.endpoint()))));
       }
     } catch (IOException malformed) {
-      // A malformed proxy setting must not block the local site. Requests to the head office report
-      // the mistake.
+      // Use only direct routes, so that a malformed proxy setting does not cut off the local site.
+      // The user still sees the error on requests to the head office.
       return this;
     }
     return new Dialer(all);
@@ -102,7 +102,7 @@ public record Dialer(List<DialRoute> ways) {
     return ways.get(0).endpoint();
   }
 
-  /** The route of this process's last connection. */
+  /** Returns the route on which this process last connected to this server, or empty if it never has. */
   public Optional<DialRoute> lastRoute() {
     return Optional.ofNullable(WINNERS.get(this));
   }
@@ -118,7 +118,9 @@ public record Dialer(List<DialRoute> ways) {
   }
 
   /**
-   * Connects without TLS, and gives up as soon as {@code wanted} throws.
+   * Connects without TLS, and can be cancelled. 
+ * @param reach the TCP connect timeout for each address 
+ * @param wanted polled while connecting; throws to cancel
    *
    * @throws IOException if the name does not resolve, or no address connects in time
    * @throws E if {@code wanted} cancels the attempt
@@ -143,7 +145,10 @@ public record Dialer(List<DialRoute> ways) {
   }
 
   /**
-   * Connects with TLS, and gives up as soon as {@code wanted} throws.
+   * Connects with TLS, and can be cancelled. 
+ * @param reach the TCP connect timeout for each address 
+ * @param timeout the timeout for each read 
+ * @param wanted polled while connecting; throws to cancel
    *
    * @throws IOException if no address connects and completes the handshake in time
    * @throws E if {@code wanted} cancels the attempt

@@ -78,7 +78,7 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
         false);
   }
 
-  /** Omits the password. */
+  /** Returns {@code HOST:PORT}, without the credentials, which must not be logged. */
   @Override
   public String toString() {
     return endpoint.toString();

@@ -33,7 +33,7 @@ public record NetworkPathFault(Cause cause, String finding) {
   }
 
   /**
-   * Whether an ordinary connection error would misreport this network fault as a server failure.
+   * Whether the fault would look like a server outage to an ordinary client, although its cause is in the network: another machine answers, only the other IP version works, or large packets are lost.
    */
   public boolean isHidden() {
     return cause == Cause.OTHER_MACHINE

@@ -136,7 +136,7 @@ public record NetworkPathProbe(
       isSecured = tls.isPresent();
       return kind.ask(used, server, isLarge).map(NetworkPathFault::otherMachine);
     } catch (IOException e) {
-      // With TLS 1.3, a client learns only after its handshake that its certificate was refused.
+      // Count an error after the handshake as a refused certificate too: TLS 1.3 reports it late.
       boolean isRefused =
           kind == PortKind.KAFKA
               && (isSecured

@@ -46,7 +46,7 @@ public final class PathFaultDetector {
   }
 
   /**
-   * Checks whether a fault of the network path has caused a failure.
+   * Probes the network path to the server after a request has failed with {@code failure}. Throws a more helpful exception if the path is at fault, and otherwise returns.
    *
    * @throws IOException if a fault is found; it is an {@code SSLException} if {@code failure} is an
    *     {@code SSLException}

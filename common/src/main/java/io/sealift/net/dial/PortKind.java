@@ -32,8 +32,7 @@ public enum PortKind {
   private static final int MAX_SHOWN = 40;
 
   /**
-   * Recognizes a web page or the response of another Sealift port. Reading stops there, because
-   * such a server may leave the connection open.
+   * Matches the start of an HTML page, or the last line of a {@link #probeResponse}. A probe stops reading at a match, because the server might never close the connection.
    */
   private static final Pattern END = Pattern.compile("(?i)<html|<!doctype|\\nSealift \\w+\\n");
 
@@ -93,7 +92,7 @@ public enum PortKind {
     ByteBuffer request = ByteBuffer.allocate(19 + 18 * topics);
     request.putInt(request.capacity() - Integer.BYTES);
     request.putShort(METADATA).putShort(METADATA_VERSION).putInt(CORRELATION);
-    // Zero bytes encode the empty client id, the missing names and tags, and false flags.
+    // Write an empty client id and no tagged fields. Zeros also encode null names and false flags.
     request.put(new byte[3]).put((byte) (topics + 1));
     for (int i = 0; i < topics; i++) {
       request.putLong(CORRELATION).putLong(i).put(new byte[2]);

@@ -322,7 +322,7 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Reads at least one byte from the socket. */
+  /** Reads at least one byte. The timeout counts from {@code since}, a {@code nanoTime}. */
   private void read(ByteBuffer target, long since, StopSignal stop) throws FailureException {
     try {
       int count = channel.read(target);

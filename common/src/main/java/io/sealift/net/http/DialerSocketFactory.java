@@ -64,7 +64,7 @@ final class DialerSocketFactory extends SocketFactory {
     this.dial = dial;
   }
 
-  /** Returns a client that runs {@code dial} if the target has no idle connection. */
+  /** Returns a builder for an OkHttp client that reuses a pooled connection to the target, or calls {@code dial} to open a new one. */
   static OkHttpClient.Builder client(HttpTarget target, Blocking<DialedConnection> dial) {
     return SHARED
         .newBuilder()

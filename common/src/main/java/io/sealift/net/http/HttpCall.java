@@ -252,7 +252,7 @@ public final class HttpCall implements AutoCloseable {
       Response head = chain.proceed(chain.request());
       requireClearFraming(head);
       response = head;
-      // Report status 200 to OkHttp, which would retry even a POST on a 503 with "Retry-After: 0".
+      // Hide the real status from OkHttp, which repeats even a POST on 503 with "Retry-After: 0".
       return head.newBuilder().code(HttpURLConnection.HTTP_OK).build();
     } catch (IOException | IllegalStateException e) { // OkHttp's error for a negative status.
       throw chosen.explain(e);

@@ -13,7 +13,7 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 
 /**
- * Presents an open connection to OkHttp as a new socket, and watches the bytes that OkHttp reads.
+ * Presents an open connection to OkHttp as a new socket, and tracks its reads to detect stale connections and to limit the size of headers and chunk framing.
  * One request uses it at a time, but any thread may close it.
  */
 final class OkHttpSocketAdapter extends Socket {
@@ -41,7 +41,7 @@ final class OkHttpSocketAdapter extends Socket {
   }
 
   /**
-   * Resets the count of bytes read without body data. Call it whenever OkHttp delivers body bytes.
+   * Resets the count of bytes received since the last read of body data. The count is limited, so that a server cannot send endless headers or chunk framing. Call it for each read of the body.
    */
   void resetFramingLimit() {
     framingBytes = 0;
@@ -59,12 +59,12 @@ final class OkHttpSocketAdapter extends Socket {
     return !isClosed() && dialed.socket().getInputStream().available() > 0;
   }
 
-  /** Replaces the errors of OkHttp's parser, because they quote the server's untrusted text. */
+  /** Returns the exception to report for a failed read. Network errors are kept. Errors of OkHttp's parser get a fixed message, because theirs quote the server's untrusted text. */
   IOException explain(Exception failure) {
     if (hasEnded) {
       return hasResponse ? new EOFException("its answer ended early") : new NoResponseException();
     }
-    // The stream has not ended, so an EOFException means that a line was too long.
+    // The socket has not reached EOF, so OkHttp's EOFException means that a line was too long.
     return failure instanceof IOException other
             && !(other instanceof ProtocolException
                 || other instanceof EOFException

@@ -26,9 +26,8 @@ public final class PinnedTlsClientCache {
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CLIENTS).build();
 
   /**
-   * Creates clients that present this certificate.
-   *
-   * @param own presents this side's certificate, if it has one
+   * Creates an empty cache. 
+ * @param own supplies this process's TLS client certificate; omit it to connect without one
    */
   public PinnedTlsClientCache(KeyManager... own) {
     this.own = own.clone();

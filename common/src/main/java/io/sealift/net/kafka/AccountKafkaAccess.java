@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * The accounts and principals that may send copy requests directly through Kafka.
  *
  * @param accounts the accounts that have a topic for their events
- * @param users the account of each principal that has access now
+ * @param users maps each Kafka principal that has access now to its account
  */
 public record AccountKafkaAccess(Set<AccountId> accounts, Map<String, AccountId> users) {
   public AccountKafkaAccess {

@@ -21,8 +21,8 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
   /**
    * Listens to the agents of all regions.
    *
-   * @param steady the clock of the registry, which must not jump
-   * @param clock this machine's clock, to compare with the times of old records
+   * @param steady a monotonic clock, for the registration times that are stored in {@code agents}
+   * @param clock this machine's wall clock, for the age of records written before the reader started
    */
   public AgentRegistrationListener(
       AgentRegistry agents, InstantSource steady, InstantSource clock) {
@@ -32,7 +32,7 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
   }
 
   /**
-   * Also gives each message and its time to the observer. Must be called before the first record.
+   * Adds an observer that receives every agent message with the estimated time of its sending, and returns this listener. Must be called before the first record.
    */
   public AgentRegistrationListener observedBy(BiConsumer<AgentMessage, Instant> other) {
     observer = observer.andThen(other);

@@ -92,8 +92,7 @@ public final class BrokerDiskMonitor implements AutoCloseable {
   }
 
   /**
-   * Names the broker with the fullest disk, if this disk counts as full. Empty while nothing is
-   * known.
+   * Returns a message about the broker with the least free disk space, if that is below the reserve. Empty if all brokers have enough, or none has answered yet.
    */
   public Optional<String> shortage() {
     return freeBytes.entrySet().stream()

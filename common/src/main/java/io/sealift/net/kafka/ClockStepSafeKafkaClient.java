@@ -32,7 +32,7 @@ public final class ClockStepSafeKafkaClient<C> {
     wall.addListener(alarm);
   }
 
-  /** A producer with these properties, which must not be transactional. */
+  /** Creates a Kafka producer now, unlike {@link #lazyProducer}. The properties must not have a transactional id. */
   public static <V extends @Nullable Object>
       ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer(Map<String, Object> properties) {
     ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer = lazyProducer(properties);

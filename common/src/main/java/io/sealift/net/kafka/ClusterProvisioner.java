@@ -118,8 +118,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
 
   /**
    * Deletes the topics and share groups of removed regions, and the access rules that only these
-   * regions needed. No running coordinator may still know these regions, or it creates the topics
-   * again.
+   * regions needed. Call it only after all running coordinators have dropped these regions, or they will create the topics again.
    *
    * @throws IOException if Kafka refuses or does not answer
    */
@@ -223,7 +222,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       } catch (GroupIdNotFoundException
           | GroupNotEmptyException
           | UnknownTopicOrPartitionException e) {
-        // Kafka cannot delete a group that has members. Without its topic, it is harmless.
+        // Leave the group if it still has members. It is harmless once its task topic is deleted.
         LOGGER.atDebug().addKeyValue("reason", e.toString()).log("share group not deleted");
       }
     }

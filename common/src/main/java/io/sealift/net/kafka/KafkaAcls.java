@@ -84,7 +84,7 @@ final class KafkaAcls {
                 Collectors.mapping(rule -> rule.entry().operation(), Collectors.toSet())));
   }
 
-  /** Returns the principal in the form that Kafka's ACLs use. */
+  /** Returns {@code User:PRINCIPAL}, the form in which Kafka's ACLs name a user. */
   static String user(String principal) {
     return "User:" + principal;
   }

@@ -44,8 +44,7 @@ public final class KafkaPathProbe {
   }
 
   /**
-   * Returns an error message if the network path has a fault that Kafka's clients would blame on
-   * the broker.
+   * Probes the network path to Kafka. Returns an error message only for a fault that would otherwise look like a broker outage, such as the loss of large packets.
    */
   public static Optional<String> hiddenFault(KafkaSettings kafka) {
     try {

@@ -47,8 +47,7 @@ public final class KafkaReachability {
   }
 
   /**
-   * Whether a broker's host name is known to resolve to an unreachable first IP address, although
-   * another of its addresses works. Earlier connections provide this information.
+   * Whether an earlier connection to these bootstrap servers found that the first IP address of a broker's host name is unreachable, while another one works. Sends nothing.
    */
   static boolean hasDeadAddress(String servers) {
     return WITH_DEAD_ADDRESS.contains(servers);

@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * The address of Kafka, and the properties of all Kafka clients in Sealift. Operators can add
  * properties (security, timeouts), but cannot override those that are needed for correct results.
- * Keys are text, values are bytes.
+ * All clients use strings as record keys, and byte arrays as record values.
  */
 public final class KafkaSettings {
   /**
@@ -38,7 +38,7 @@ public final class KafkaSettings {
    */
   public static final int MAX_RECORD_BYTES = 8 << 20;
 
-  /** The prefix for an operator's client properties in the configuration. */
+  /** The configuration keys that are passed on to Kafka's clients without their prefix, such as {@code kafka.client.security.protocol}. */
   public static final PassThroughKeys CLIENT_KEYS =
       new PassThroughKeys("kafka.client.", KafkaSettings::problem);
 
@@ -336,7 +336,7 @@ public final class KafkaSettings {
     return properties;
   }
 
-  /** Properties of a member of a share group, which acknowledges each record itself. */
+  /** Returns the properties of a consumer in a Kafka share group. The caller must acknowledge each record explicitly. */
   public Map<String, Object> shareConsumer(String group) {
     Map<String, Object> properties = consumer(group);
     properties.keySet().removeAll(NOT_FOR_SHARE_GROUPS);

@@ -29,9 +29,7 @@ public interface RecordHandler {
   default void readingFrom(Map<TopicPartition, Long> ends) {}
 
   /**
-   * Called when records were lost, perhaps before they were handled. The topic was truncated, or
-   * deleted and created again. The reader continues at its start. An {@link IllegalStateException}
-   * stops the reader.
+   * Called when the topic was truncated, or deleted and created again, so that the handler might have missed records. The reader then restarts at the topic's beginning, unless this method stops it by throwing an {@link IllegalStateException}.
    */
   default void recordsLost(String topic) {}
 
@@ -45,7 +43,7 @@ public interface RecordHandler {
   /** Called once, when all records from before the reader's start are handled. */
   default void caughtUp() {}
 
-  /** Called from time to time, when the reader of the journal has handled all records. */
+  /** Called periodically, whenever the reader has confirmed with Kafka that it has reached the topic's end offsets. Only the journal's reader calls it. */
   default void reachedEnd() {}
 
   /**

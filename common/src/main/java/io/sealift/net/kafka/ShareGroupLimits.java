@@ -38,7 +38,7 @@ public final class ShareGroupLimits {
       AdminFutures.await(admin.describeConfigs(brokers).all())
           .forEach((broker, config) -> settings.put(broker.name(), AdminFutures.settings(config)));
     } catch (AuthorizationException e) {
-      // "sealift init kafka" has already checked the limits, with an administrator's rights.
+      // This user cannot read broker settings. "sealift init kafka" has checked them as admin.
       return List.of();
     }
     List<String> problems = new ArrayList<>();

@@ -97,8 +97,8 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT);
   }
 
-  // Restricts a topic that sites write to. Compressed records could evade the write quota, so a
-  // decompressed-size limit of 1 byte rejects them all. A larger limit would only apply per record.
+  // Limits the size of a topic that sites write to, and rejects compressed records, which could
+  // evade the write quota. Kafka limits decompression only per record, so the limit is 1 byte.
   private static TopicDescription ofSite(TopicDescription topic) {
     return topic
         .with(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, 1)
@@ -176,8 +176,7 @@ record TopicDescription(String name, Map<String, String> config) {
   }
 
   /**
-   * Returns the problem, if a topic with this number of partitions would lose the order of its
-   * records.
+   * Returns an error message if this topic needs a single partition to keep its records in order, but has more.
    */
   static Optional<String> partitionProblem(String topic, int partitions) {
     return SINGLE_PARTITION.contains(topic) && partitions != 1

@@ -41,8 +41,7 @@ public final class TopicMonitor implements AutoCloseable {
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
 
   /**
-   * While Kafka responds, the network path is probed only every this many intervals (five minutes).
-   * Probing continues because a path may pass small requests but lose large packets.
+   * The time between probes of the network path while Kafka responds, as a multiple of {@link #PATH_INTERVAL}: five minutes. Probes are needed even then, because a path can pass small requests but lose large packets.
    */
   private static final int GOOD_PATH_INTERVALS = 20;
 

@@ -238,8 +238,8 @@ public final class TopicReader implements AutoCloseable {
   private void read(KafkaConsumer<String, byte[]> consumer) {
     List<String> names = topics.get();
     assign(consumer, names);
-    // Get the end offsets before the first fetch: a broker responds in order, and a fetch without
-    // new records takes seconds.
+    // Get the end offsets before the first fetch. A broker answers in order, so this request would
+    // otherwise wait behind a fetch, which blocks for seconds if there are no new records.
     Map<TopicPartition, Long> ends =
         caughtUp.isDone() ? Map.of() : consumer.endOffsets(positions.keySet());
     handler.readingFrom(ends);
@@ -289,7 +289,7 @@ public final class TopicReader implements AutoCloseable {
         .atWarn()
         .addKeyValue("topics", names())
         .log("away for too long, reading the topic again");
-    // Restart at offset 0. It stays valid under compaction, so an offset error reveals data loss.
+    // Compaction never invalidates offset 0, so an out-of-range error there means lost records.
     positions.replaceAll((partition, position) -> 0L);
     handler.readingAgain();
     return true;
@@ -337,7 +337,7 @@ public final class TopicReader implements AutoCloseable {
       return true;
     } catch (RuntimeException e) {
       if (DataFormat.refusalIn(e).isPresent()) {
-        // An unsupported data format is not a bug, so leave the error message to the caller.
+        // The data format is unsupported. That is no bug, so stop without logging a stack trace.
         failure = e;
         handler.failed(e);
         return false;

@@ -72,8 +72,7 @@ public final class Topics {
   }
 
   /**
-   * Returns the consumer groups that an account may use. The list is short, because a broker keeps
-   * each group in memory for days.
+   * Returns the names of the consumer groups that an account is allowed to use: {@code sealift.accounts.ACCOUNT.1} to {@code .5}. Free names would let it exhaust a broker's memory, where each group stays for days.
    */
   public static List<String> accountGroups(AccountId account) {
     return Stream.of(1, 2, 3, 4, 5)

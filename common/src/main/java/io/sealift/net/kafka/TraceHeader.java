@@ -6,7 +6,7 @@ import java.util.Iterator;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
-/** The record header {@code traceparent}, with the same value as the HTTP header. */
+/** Reads and writes the W3C {@code traceparent} header of Kafka records. Its format is the same as in HTTP. */
 public final class TraceHeader {
   private TraceHeader() {}
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteQuotas {
   private static final String BYTES_PER_SECOND = "producer_byte_rate";
 
-  /** The shared producer's quota in bytes per second: about 1,000 copy requests. */
+  /** The write quota of {@link Principals#PRODUCER}, the Kafka user that all accounts share, in bytes per second. It allows about 1,000 copy requests a second. */
   private static final double PRODUCER = 1 << 20;
 
   /**
@@ -52,7 +52,7 @@ final class WriteQuotas {
         .toList();
   }
 
-  /** Removes the write quotas of removed regions. */
+  /** Removes the write quotas of {@code gone}, the Kafka users of removed regions. */
   static void remove(Admin admin, Collection<String> gone) throws InterruptedException {
     alter(admin, gone.stream().map(agent -> limit(agent, null)));
   }

@@ -86,8 +86,7 @@ public final class ConnectionGuard {
   private static final int IPV6_NETWORK_BYTES = 8;
 
   /**
-   * How many idle timeouts may pass while the server works on a request. A hung request ends after
-   * them.
+   * The time limit for working on one request, as a multiple of the idle timeout. After that, the request counts as hung, and its connection is closed.
    */
   private static final int WORK_IDLE_TIMES = 4;
 
@@ -96,10 +95,10 @@ public final class ConnectionGuard {
       AttributeKey.valueOf(GuardedConnection.class.getName());
 
   /**
-   * The limits of a process.
-   *
-   * @param head how long a new connection may take to send its first request head
-   * @param idle how long a connection may be silent, and how long a body may take
+   * The connection limits that all HTTP servers of a process share. 
+ * @param connections the maximum number of open connections 
+ * @param head the timeout for the headers of a new connection's first request 
+ * @param idle the idle timeout, which is also the timeout for receiving a request's body
    */
   public record Limits(int connections, Duration head, Duration idle) {}
 
@@ -202,8 +201,7 @@ public final class ConnectionGuard {
   }
 
   /**
-   * Counts each client's connections, minus the extra allowance of a client that has authenticated
-   * before.
+   * Returns a score for each client address; the highest score loses a connection. It is the client's number of connections, minus {@link #KNOWN_PLACES} if it has authenticated before.
    */
   private Map<String, Integer> demands(Collection<GuardedConnection> rivals) {
     Map<String, Integer> counts = new HashMap<>();
@@ -258,7 +256,7 @@ public final class ConnectionGuard {
     }
 
     /**
-     * Starts the first deadline and the backlog limit, once Netty has registered the connection.
+     * Starts the timeout for the first request's headers, and installs the limit on pipelined requests, once Netty has registered the connection.
      */
     private final class Start extends ChannelInitializer<Channel> {
       @Override
@@ -279,33 +277,31 @@ public final class ConnectionGuard {
 
     /**
      * Returns whether the server may work on a new request. On an unauthenticated connection, each
-     * request after the first counts against the rate limit for new connections. Use it where
-     * refusing a request costs as much CPU as a TLS handshake.
+     * request after the first counts against the rate limit for new connections. Call it on ports where even an error response costs as much CPU as a TLS handshake, such as the block port, which signs its errors.
      */
     public boolean admitsRequest() {
       return !isAnonymous || requests++ == 0 || spendStart(this);
     }
 
-    /** Marks the connection and its address as known, after a request with valid credentials. */
+    /** Records that a request had valid credentials. The connection no longer counts as anonymous, and its IP address gets higher connection limits from now on. */
     public void authenticated() {
       isAnonymous = false;
       known.put(client, true);
     }
 
-    /** Starts the deadline for the body, after the head has arrived. */
+    /** Starts the timeout for receiving the request's body. Call it when the headers have arrived. */
     public void awaitBody() {
       await(limits.idle());
     }
 
-    /** Ends the deadline, because the whole request has arrived. */
+    /** Cancels the timeout for receiving the request. Call it when the whole request has arrived. */
     public void requestReceived() {
       isWaiting = false;
       stopDeadline();
     }
 
     /**
-     * Extends the idle timeout while the server works on a complete request. A client that lost its
-     * connection now could not know whether its request was carried out.
+     * Extends the idle timeout while the server works on a complete request. If the connection were closed now, the client could not know whether its request was carried out.
      */
     public void working() {
       idleTimesLeft = WORK_IDLE_TIMES;
@@ -323,7 +319,7 @@ public final class ConnectionGuard {
       return --idleTimesLeft > 0;
     }
 
-    /** Starts the deadline for the next request. */
+    /** Starts the timeout within which the client must send its next request. Call it when the response is complete. */
     public void responseSent() {
       isWaiting = true;
       await(limits.idle().plus(limits.head()));
@@ -337,7 +333,7 @@ public final class ConnectionGuard {
       await(LINGER);
     }
 
-    /** Closes at once. Vert.x would first wait until the client has read all that was written. */
+    /** Closes the connection at once, and discards unsent data. A normal close in Vert.x would wait until the client has read it. */
     public void abort() {
       if (!isCut) {
         isCut = true;

@@ -28,8 +28,7 @@ public final class ConnectionLimitingTransport {
   private ConnectionLimitingTransport() {}
 
   /**
-   * Creates a Vert.x instance in which all servers share these connection limits. While the
-   * instance runs, the process keeps its idle connections alive.
+   * Creates a Vert.x instance in which all servers share these connection limits. The instance also runs a timer that turns on TCP keep-alive for all remote connections of this process.
    */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());

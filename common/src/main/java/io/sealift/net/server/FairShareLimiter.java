@@ -28,7 +28,7 @@ public final class FairShareLimiter<C> {
     return true;
   }
 
-  /** Takes a slot, even if none is free. */
+  /** Takes a slot for the client unconditionally: unlike {@link #tryAcquire}, even beyond its fair share or the total limit. */
   public synchronized void add(C client) {
     taken.merge(client, 1, Integer::sum);
     size++;

@@ -25,7 +25,7 @@ public record AuditEntry(
     keys = List.copyOf(keys);
   }
 
-  /** Returns the same entry with at most {@code ids} resources, regions and keys each. */
+  /** Returns a copy in which the lists of resources, regions and keys are each cut to {@code ids} elements, so that the record fits the maximum line length. */
   AuditEntry withAtMost(int ids) {
     List<UsedKey> fewer = first(ids, keys);
     return new AuditEntry(
@@ -115,7 +115,7 @@ public record AuditEntry(
     }
   }
 
-  /** A key of a region's key service. */
+  /** An encryption key that the audited action used or named, and the key's region. */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public record UsedKey(String keyId, Optional<String> region) {}
 

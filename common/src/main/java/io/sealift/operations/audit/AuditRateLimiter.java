@@ -30,7 +30,7 @@ final class AuditRateLimiter {
    */
   static final int MOST_UNSIGNED = 1_000;
 
-  /** The action's name in a record that sums up refused requests. */
+  /** The value of {@code action} in an audit record that only counts the refused requests above the rate limit. */
   static final String REFUSED_REQUESTS = "requests refused";
 
   /**
@@ -62,8 +62,7 @@ final class AuditRateLimiter {
         new Who(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("others"));
 
     /**
-     * Returns the group in which an entry above the rate limit is counted. Refused actions are not
-     * grouped by their name, because the client chose this text.
+     * Returns the key under which an entry above the rate limit is counted: its client, action and outcome. All refused actions share one name, because a client could otherwise create any number of keys by inventing action names.
      */
     static Summary of(AuditEntry entry) {
       Who who = entry.who();

@@ -66,7 +66,8 @@ public final class AuditTrail implements AutoCloseable {
   private final AuditRateLimiter budget = new AuditRateLimiter();
   private final BackgroundScheduler timer = new BackgroundScheduler("audit");
 
-  /** {@code recordedBy} is the coordinator or agent that writes the records. */
+  /** Creates an audit log on these destinations. Unlike {@link #open}, starts no timer for summaries. 
+ * @param recordedBy the coordinator or agent that writes the records */
   public AuditTrail(
       Destinations destinations,
       String recordedBy,
@@ -81,9 +82,9 @@ public final class AuditTrail implements AutoCloseable {
   }
 
   /**
-   * Opens the audit log. Every minute, it writes a summary of the actions above the limits.
+   * Opens the audit log, and starts a timer. Every minute, the timer writes the counts of the actions that exceeded the rate limit for audit records.
    *
-   * @throws IOException if a file cannot be written, unless its disk is only read-only or full
+   * @throws IOException if a file cannot be written, for a reason other than a read-only or full disk
    */
   public static AuditTrail open(
       AuditSettings settings,
@@ -126,7 +127,7 @@ public final class AuditTrail implements AutoCloseable {
   }
 
   /**
-   * Records one action. Above the limit of the account, a refused action is only counted, and an
+   * Records one action. If its account has exceeded its limit of audit records per minute, a refused action is only counted, and an
    * accepted one goes into a separate file.
    */
   public synchronized void record(AuditEntry entry) {

@@ -57,8 +57,7 @@ final class ReverseAuditFileReader implements Closeable {
   }
 
   /**
-   * Reads the next line, if it is a record. At the end of a file, continues with the next older
-   * file.
+   * Reads one line backward. Returns empty if the line is not an audit record, or if the file is exhausted; the next call then reads the next older file.
    */
   private Optional<Line> read() throws IOException {
     ReversedLinesFileReader lines = reader == null ? open() : reader;

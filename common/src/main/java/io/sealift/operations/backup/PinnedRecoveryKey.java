@@ -33,8 +33,7 @@ public record PinnedRecoveryKey(Path directory) {
   }
 
   /**
-   * Pins this key without any check. Use it for commands that run on this machine; keys from the
-   * head office must pass {@link #follow}.
+   * Saves this key as the recovery key that this site trusts, without any check. Only for commands that run on this machine; keys sent by the head office must go through {@link #follow}.
    */
   public void pin(PublicRecoveryKey key) throws IOException {
     file().write(key);
@@ -52,7 +51,7 @@ public record PinnedRecoveryKey(Path directory) {
    * Pins the newest key of the head office's recovery key chain. Does nothing if a key is already
    * pinned and is not part of that chain.
    *
-   * @return whether the current key is now the pinned one
+   * @return true if the chain's newest key is pinned now, false if the chain was rejected
    */
   public boolean follow(RecoveryKeys offered) throws IOException {
     if (!admits(offered)) {

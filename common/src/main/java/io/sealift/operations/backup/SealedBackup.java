@@ -133,8 +133,8 @@ public final class SealedBackup {
 
   /** Reads a backup file, and verifies its signature. Error messages call the file {@code name}. */
   public static SealedBackup read(String name, Path file) throws IOException {
-    // A file that root has opened is reopened as root, because a restore reads it again after
-    // switching to the service user.
+    // If we are root now, regain root for each later read. A restore reads the file again after it
+    // has switched to the service user, who might lack access.
     Source source =
         EffectiveUser.isRoot()
             ? () -> EffectiveUser.asRoot(() -> SymlinkSafeFile.newInputStream(file))
@@ -164,7 +164,7 @@ public final class SealedBackup {
     }
   }
 
-  /** Writes a backup, and leaves the file open. */
+  /** Writes a backup to {@code file}: {@code content}, encrypted to {@code key} and signed by {@code signer}. Does not close the stream. */
   public static void write(
       OutputStream file, Label label, PublicRecoveryKey key, BackupSigner signer, Content content)
       throws IOException {

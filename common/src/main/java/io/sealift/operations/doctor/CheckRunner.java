@@ -24,8 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs checks at the same time, so that all checks of a dead link or disk share one timeout.
- * Confined to one thread.
+ * Runs the checks of {@code sealift doctor} in parallel, so that the timeouts of several checks on a dead link or disk do not add up. Confined to one thread.
  */
 public final class CheckRunner {
   private static final Duration LIMIT = Duration.ofSeconds(40);
@@ -110,7 +109,8 @@ public final class CheckRunner {
         .toList();
   }
 
-  /** The result of a check that ended with an exception. */
+  /** Converts the exception that ended a check into a result: "not checked" if the user only needs to run the doctor as root, and otherwise "failed". 
+ * @param subject the file, directory or server that was being checked */
   public static CheckResult unfinished(String check, String subject, Throwable cause) {
     if (cause instanceof AccessDeniedException && EffectiveUser.startedAsRoot()) {
       return CheckResult.failed(

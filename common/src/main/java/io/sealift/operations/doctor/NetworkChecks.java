@@ -105,7 +105,8 @@ public final class NetworkChecks {
     return results;
   }
 
-  /** Checks a port on one route, which may lead through a proxy. */
+  /** Checks that a port is reachable on one route. Through a proxy, it only connects, and cannot test large packets. 
+ * @param what the port's name in messages, such as {@code the API} */
   public static List<CheckResult> along(
       DialRoute way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
     if (way.proxy().isEmpty()) {
@@ -123,7 +124,8 @@ public final class NetworkChecks {
     }
   }
 
-  /** Diagnoses why a connection failed, and returns the cause as check results. */
+  /** Probes the network path after a failed connection, and returns the cause as check results. 
+ * @param what the port's name in messages, such as {@code the API} */
   public static List<CheckResult> explain(String what, NetworkPathProbe path, IOException failure) {
     if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(ProxyException.class::isInstance)) {

@@ -10,8 +10,7 @@ public final class RecentLogBuffer {
   public static final RecentLogBuffer OF_PROCESS = new RecentLogBuffer();
 
   /**
-   * The length at which a stored log line is truncated. Truncation could split a secret so that
-   * redaction misses it, so this limit is far beyond the part of a line that a diagnosis shows.
+   * The length at which a stored log line is truncated. The cut could leave half a secret, which redaction would not recognize. A diagnosis shows a much shorter start of each line, so that half never appears in it.
    */
   private static final int MAX_CHARACTERS = 4_000;
 

@@ -99,7 +99,7 @@ public final class SecretRedactor {
                 });
       }
     } catch (IOException e) {
-      // If the file cannot be read, only the patterns can find its secret.
+      // Skip an unreadable file. Its secrets are then redacted only if they match FORMS.
     }
   }
 

@@ -39,9 +39,9 @@ public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolea
   }
 
   /**
-   * Fills the parameters of the path, in their order.
+   * Returns this route with its path parameters, such as {@code :jobId}, replaced by the ids in order.
    *
-   * @throws IllegalArgumentException if an id could change the meaning of the path
+   * @throws IllegalArgumentException if an id has no parameter to fill, or has a character such as {@code /} that could lead to another route
    */
   public ApiRoute<Q, A> of(Object... ids) {
     String filled = path;

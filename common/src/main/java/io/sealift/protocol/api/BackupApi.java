@@ -67,17 +67,17 @@ public final class BackupApi {
     }
   }
 
-  /** How well a machine's last backup protects it. */
+  /** Whether a machine's last backup is up to date, and has a copy on another machine. */
   public enum BackupState {
     /** The backup is current, and on another machine. */
     SAFE,
-    /** The last changes are being saved or sent. */
+    /** The machine's latest changes are still being backed up, or the backup is being sent to another machine. */
     PENDING,
     /** The backup is current, but the cluster has no second machine to store a copy on. */
     LOCAL,
     /** The backup is current, but has not reached any of the other machines. */
     UNSENT,
-    /** The backup is missing or old, or lacks changes. */
+    /** The machine has no backup, or its newest backup is too old or lacks recent changes. */
     OUTDATED,
     /** The last attempt to make or to keep a backup has failed. */
     FAILED,
@@ -118,7 +118,7 @@ public final class BackupApi {
 
   /**
    * @param recoveryKeys the cluster's keys so far, and the new one
-   * @param signer the head office signs its backups with this key, which cannot decrypt them
+   * @param signer the private key with which the head office will sign its backups. It is derived from the new recovery key, but cannot decrypt backups
    */
   public record NewRecoveryKey(RecoveryKeys recoveryKeys, BackupSigner signer) {}
 

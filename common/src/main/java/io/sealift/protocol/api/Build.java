@@ -42,8 +42,7 @@ public record Build(
   }
 
   /**
-   * Whether an import of this build would repeat an existing one. Omitted boot facts match any
-   * value, so an import cannot bypass a withdrawal by leaving out an option.
+   * Whether importing this build would duplicate {@code existing}. Boot facts that this build omits match any value. Otherwise a user could import a withdrawn version again just by leaving out an option.
    */
   public boolean matches(Build existing) {
     return existing.isSameAs(

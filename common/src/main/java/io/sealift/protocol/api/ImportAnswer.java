@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The coordinator's decision about an import. A later Sealift release may add outcomes, so clients
  * should act on the fields: upload if {@code transfer} is present, otherwise follow {@code jobId}.
- * A <em>check</em> is a dry run of the import.
+ * Below, <em>check</em> means a dry run of the import.
  *
  * @param version absent with {@code DISKS_NEEDED}, and in a check that finds a new version
  * @param imageId the version's image in the import's region; absent with {@code DISKS_NEEDED}, and

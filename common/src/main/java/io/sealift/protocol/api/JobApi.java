@@ -76,7 +76,7 @@ public final class JobApi {
   public record JobLimit(Optional<Long> maxBytesPerSecond, Optional<Integer> priority) {}
 
   /**
-   * @param waitMillis 0 to 1000; the longest wait for the end of a running job
+   * @param waitMillis for long polling: if the job is running, the response is delayed until it ends, but at most this long; 0 (the default) to 1000
    */
   public record JobWait(Optional<Integer> waitMillis) {
     private static final int MOST = 1_000;
@@ -146,13 +146,13 @@ public final class JobApi {
     }
   }
 
-  /** The result of trying a target's key in its region. */
+  /** The result of a dry run's test whether the target region can encrypt with the chosen key. */
   public enum KeyCheck {
     /** The key service wrapped and unwrapped a data key. */
     WORKS,
-    /** The key service refused the key. The problem contains the reason. */
+    /** The key service refused to use the key. The target's {@code problem} field says why. */
     REFUSED,
-    /** No agent of the region answered in time. */
+    /** The key was not tested, because no agent of the region answered in time, or an upgrade is needed first. */
     UNANSWERED
   }
 

@@ -32,7 +32,7 @@ public final class KeyApi {
   public record KeysJson(List<KeyJson> keys) {}
 
   /**
-   * @param rotationSeconds 604800 to 63072000: how often a new version is created; never by default
+   * @param rotationSeconds the interval between new versions of the key: 604800 (7 days) to 63072000 (2 years); by default, the key is not rotated
    */
   public record NewKey(
       String region,
@@ -45,7 +45,7 @@ public final class KeyApi {
   public record KeyDescription(String description) {}
 
   /**
-   * @param rotationSeconds 604800 to 63072000: how often a new version is created; never by default
+   * @param rotationSeconds the interval between new versions of the key: 604800 (7 days) to 63072000 (2 years); by default, the key is not rotated
    */
   public record KeyRotation(Optional<Long> rotationSeconds) {}
 

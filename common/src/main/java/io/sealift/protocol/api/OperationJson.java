@@ -14,7 +14,7 @@ import java.util.Optional;
  * An operation as users see it.
  *
  * @param cancellable whether its owner can cancel it now
- * @param subject the version of its image, or the name of its key
+ * @param subject what the operation works on, for display: an image's version, or a key's name
  * @param keyId the key that the operation creates or changes
  * @param imageId the image that the operation reads
  * @param waitingReason the outage, agent or other work that a running operation waits for

@@ -38,20 +38,20 @@ public record Problem(
     implements ProblemBuilder.With {
 
   /**
-   * The longest message, in characters. With {@code Problem: } and a time of 16 characters, {@link
-   * #firstLine} then fits into 80 columns.
+   * The maximum length of {@link #message}, in characters. It is chosen so that {@link #firstLine} fits into 80 columns, if the formatted time has 16 characters.
    */
   public static final int MAX_MESSAGE = 47;
 
-  /** Returns a line such as {@code Problem: shop is offline since 08:50}. */
+  /** Returns a line such as {@code Problem: shop is offline since 08:50}. 
+ * @param times formats the time at which the problem began */
   public String firstLine(Function<Instant, String> times) {
     return "%s: %s since %s."
         .formatted(needsPerson() ? "Problem" : "Warning", message, times.apply(since));
   }
 
   /**
-   * Returns the problem's details and the time at which its wait ends, as sentences for display.
-   * Empty if it has neither.
+   * Returns {@link #detail}, followed by "It waits until TIME." if {@link #until} is present. Empty if both are absent. 
+ * @param times formats that time
    */
   public Optional<String> explanation(Function<Instant, String> times) {
     Optional<String> wait = until.map(end -> "It waits until " + times.apply(end) + ".");
@@ -66,7 +66,7 @@ public record Problem(
     return !severity.is(Severity.WARNING);
   }
 
-  /** Something that is wrong because of a problem. Its fields mean the same as a problem's. */
+  /** A secondary problem that another problem causes, such as a release that waits for an offline region. Its fields mean the same as a problem's. */
   @RecordBuilder
   public record Consequence(
       String code,

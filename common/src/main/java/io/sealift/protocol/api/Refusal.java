@@ -8,7 +8,7 @@ import java.util.Optional;
  * Why a request is refused. Each API maps a refusal to its own error format.
  *
  * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
- * @param details the values in the text of the reason, in order
+ * @param details the values for the {@code %s} placeholders in the text of {@code reason}
  */
 public record Refusal(
     RefusalReason reason, String field, List<String> details, Optional<Remedy> remedy) {
@@ -43,7 +43,7 @@ public record Refusal(
     UNSUPPORTED_MEDIA_TYPE,
     /** Too many requests of one access key, or too many unauthenticated ones from one address. */
     TOO_MANY_REQUESTS,
-    /** The disk is almost full. */
+    /** A Kafka broker's disk is almost full, so the cluster accepts no new copies and imports. */
     NO_SPACE,
     /** The data does not fit into the account's quota in the region. */
     QUOTA_EXCEEDED,

@@ -14,7 +14,7 @@ public class RefusedException extends RuntimeException {
    * Refuses a request.
    *
    * @param field the field that causes the refusal; may be empty
-   * @param details the values in the text of the reason, in order
+   * @param details the values for the {@code %s} placeholders in the text of {@code reason}
    */
   public RefusedException(RefusalReason reason, String field, Object... details) {
     this(Refusal.of(reason, field, details));

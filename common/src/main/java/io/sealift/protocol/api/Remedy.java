@@ -50,7 +50,7 @@ public record Remedy(String purpose, String command, List<String> arguments) {
     return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());
   }
 
-  /** Whether a command, such as {@code image repair}, takes {@link #ACCOUNT}. */
+  /** Whether a command, such as {@code image repair}, accepts the option {@code --account}. */
   public static boolean takesAccount(String command) {
     return TAKES_ACCOUNT.matcher(command).matches();
   }
@@ -67,7 +67,7 @@ public record Remedy(String purpose, String command, List<String> arguments) {
         purpose, command, Stream.concat(arguments.stream(), Stream.of(ACCOUNT, owner)).toArray());
   }
 
-  /** Appends this suggested command to a message, for outputs that can carry only plain text. */
+  /** Returns {@code TEXT; PURPOSE: sealift COMMAND ARGUMENTS}, for outputs that have no separate field for a suggested command. */
   public String after(String text) {
     return "%s; %s: sealift %s %s"
         .formatted(text, purpose, command, String.join(" ", arguments))

@@ -135,7 +135,7 @@ public final class SiteApi {
       Optional<String> accessKeyId) {}
 
   /**
-   * @param status {@code live} or {@code ready}
+   * @param status {@code live} from the liveness check, {@code ready} from the readiness check
    */
   public record StatusJson(String status) {}
 

@@ -19,7 +19,7 @@ import java.util.Optional;
  *     their size if it had an older version of the image; absent if the target failed or was
  *     cancelled
  * @param queuePlace 1 for the next target of its region; only while the target waits
- * @param attempts number of rounds; each retry by the user starts another one
+ * @param attempts how often the target was started: once, plus once for each retry by the user
  * @param waitingReason the problem that the target waits for; only NO_DATA requires action by the
  *     user
  */

@@ -14,7 +14,7 @@ public enum TargetStateName {
   CREATE_FAILED,
   CANCELLED;
 
-  /** Returns the constant for one of the journal's target state classes. */
+  /** Returns the constant for the class that represents a target's state in the journal. They are matched by the class's JSON type name, in upper case. */
   public static TargetStateName of(Class<?> typeOfState) {
     return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
   }

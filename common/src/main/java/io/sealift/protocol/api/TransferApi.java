@@ -31,7 +31,7 @@ public final class TransferApi {
   public record UploadComplete(List<UploadedDisk> disks) {}
 
   /**
-   * A reader received bytes that do not match the digest.
+   * A client's report that it downloaded bytes that do not match the disk's digest. The region then checks that disk for damage.
    *
    * @param snapshotId the affected disk's id, from the download response
    */

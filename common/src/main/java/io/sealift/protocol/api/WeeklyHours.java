@@ -29,7 +29,7 @@ public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from,
       Pattern.compile("([a-z,-]{3,60})? ?(?:" + TIME + ")-" + TIME + "|24:00))?");
 
   /**
-   * Reads days, hours, or both.
+   * Parses days, hours, or both, such as {@code mon-fri 08:00-18:00}.
    *
    * @throws IllegalArgumentException for any other text
    */

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * An agent's refusal that names its reason.
+ * The JSON body of an agent's HTTP error response: a failure code and a message.
  *
  * @param message the agent's explanation; not sanitized, so it may contain control characters
  */

@@ -40,7 +40,8 @@ public class AgentRegistry {
 
   private record UpgradeNeeded(String reason, Instant at) {}
 
-  /** An agent's last registration, its time, and how long the agent may be silent after it. */
+  /** An agent's last registration, which is also its heartbeat. 
+ * @param silence the heartbeat timeout: how long after {@code at} the agent still counts as alive */
   public record LastRegistration(AgentRegistered agent, Instant at, Duration silence) {
     public boolean isAlive(Instant now) {
       return isWithin(silence, now);
@@ -141,12 +142,12 @@ public class AgentRegistry {
     admitted.put(region, Instant.MAX);
   }
 
-  /** Accepts later registrations of a removed region, because its name was added again. */
+  /** Records that a removed region was added again under the same name. Its agents' registrations count again from {@code at} on. */
   public synchronized void added(RegionId region, Instant at) {
     admitted.replace(region, Instant.MAX, at);
   }
 
-  /** Ignores the messages up to this time, because they are from a machine that was replaced. */
+  /** Records that the region's machine was replaced at {@code at}. Earlier messages of the region come from the old machine, and are ignored from now on. */
   public synchronized void replaced(RegionId region, Instant at) {
     admitted.put(region, at);
   }
@@ -187,7 +188,7 @@ public class AgentRegistry {
     return regions.getOrDefault(region, Map.of()).values().stream().filter(this::counts).toList();
   }
 
-  /** Lists the region's agents that were heard within this time, ordered by id. */
+  /** Lists the region's agents whose last registration is within {@code lately} of {@code now}, ordered by id. */
   public List<AgentRegistered> heardWithin(Duration lately, RegionId region, Instant now) {
     return of(region).stream()
         .filter(heard -> heard.isWithin(lately, now))

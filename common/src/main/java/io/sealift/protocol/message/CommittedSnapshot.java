@@ -22,8 +22,7 @@ public record CommittedSnapshot(
     long plainBytes,
     long storedBytes) {
   /**
-   * The allowance for metadata in {@link #fits}: the manifest and tables of a tiny disk can exceed
-   * its data.
+   * The extra stored bytes that {@link #fits} tolerates for the manifest and the block tables. On a tiny disk, these can be larger than the data.
    */
   private static final long SPARE_BYTES = 16 << 20;
 
@@ -42,7 +41,7 @@ public record CommittedSnapshot(
   }
 
   /**
-   * Returns a snapshot that consists of these segments and its manifest.
+   * Describes a committed snapshot from the receipts of its segments: which segments hold data, and their total sizes.
    *
    * @param manifestBytes length of the manifest file
    */

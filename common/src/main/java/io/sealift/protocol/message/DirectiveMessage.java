@@ -212,7 +212,7 @@ public sealed interface DirectiveMessage {
       return KIND + agent.region() + "/" + agent.agentId();
     }
 
-    /** Returns the agent that a record's key names; empty for the keys of other directives. */
+    /** Parses a Kafka record key of the form {@code address/REGION/AGENT}. Returns empty for any other key. */
     public static Optional<QualifiedAgentId> agentOf(String key) {
       if (!key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME)) {
         return Optional.empty();

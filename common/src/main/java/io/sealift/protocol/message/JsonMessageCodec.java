@@ -120,7 +120,7 @@ public final class JsonMessageCodec<M> {
   }
 
   /**
-   * Reads some fields of a message that needs a newer release, in order to answer its sender.
+   * Reads only the fields that the class {@code fields} declares, and ignores the rest. Used to answer the sender of a message that only a newer release can decode completely.
    *
    * @throws MessageFormatException if even these fields cannot be read
    */

@@ -71,8 +71,7 @@ public record KeyDescription(
   }
 
   /**
-   * Returns when each version was created, oldest first. The times tell two versions with the same
-   * number apart.
+   * Returns when each version of the key was created, oldest first. If two key rings each created a version with the same number, the times show that these versions differ.
    */
   public List<Instant> versionTimes() {
     return Stream.concat(Stream.of(createdAt), rotation.orElse(KeyRotation.NONE).madeAt().stream())

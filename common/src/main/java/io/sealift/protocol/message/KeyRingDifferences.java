@@ -10,8 +10,7 @@ import java.util.List;
  *
  * @param missing the keys that lack versions in the ring
  * @param destroyed the keys that the ring destroyed after their waiting period
- * @param newer the region's own keys, the keys that the ring has in a newer form, and those that
- *     only the ring and the store know
+ * @param newer the keys that the journal should learn from the ring: the region's default and service keys, keys with a higher revision or version in the ring, and keys that stored snapshots need but the journal lacks
  */
 public record KeyRingDifferences(
     KeyRingId ringId, List<MissingKey> missing, List<KeyId> destroyed, List<KeyDescription> newer) {

@@ -62,7 +62,7 @@ public sealed interface ReportMessage extends MessageFromRegion {
       TaskHeader head, AttemptId attempt, AgentId agentId, FailureCode code, UntrustedText reason)
       implements AttemptReport {}
 
-  /** Preflight succeeded. */
+  /** Reports that a target has passed its preflight checks (key, free space, source), and carries the wrapped data key of each new snapshot. */
   record TargetPrepared(
       TaskHeader head, AttemptId attempt, AgentId agentId, List<PreparedSnapshot> snapshots)
       implements AttemptReport {
@@ -196,11 +196,10 @@ public sealed interface ReportMessage extends MessageFromRegion {
   }
 
   /**
-   * Tells a rebuild about a version number that is already taken although no manifest may mention
-   * it, for example because the version was deleted. The proof is an entry of the site's view that
-   * a coordinator has signed. Sent before {@link ManifestsRead}.
+   * Tells a rebuild a version number that must not be reused. The store's manifests might not show it, for example because the version was deleted. Sent before {@link ManifestsRead}.
    *
-   * @param entry the text of a signed image
+   * @param entry an image with that version number, as serialized in the site's view 
+ * @param signature a coordinator's signature of {@code entry}, which proves that the version existed
    */
   record NumberSeen(AgentId agentId, RegionId region, String entry, String signature)
       implements ReportMessage {}
@@ -212,7 +211,7 @@ public sealed interface ReportMessage extends MessageFromRegion {
   record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
       implements ReportMessage {}
 
-  /** An export could not read a segment of the region's store. The engine orders a check of it. */
+  /** Reports that an agent could not read a stored segment for a client's download. The engine then has the segment checked for damage. */
   record DamageSuspected(AgentId agentId, RegionId region, SnapshotId snapshotId, int segment)
       implements ReportMessage {}
 

@@ -22,8 +22,7 @@ public record SegmentReceipt(
     long storedBytes,
     String digest) {
   /**
-   * The limit for reported sizes: twice the largest segment. It keeps an untrusted region from
-   * overflowing their sums.
+   * The largest size in bytes that a receipt may state: twice the largest segment. Without a limit, a hostile region could report sizes whose sum overflows.
    */
   static final long MAX_BYTES = 32L << 30;
 

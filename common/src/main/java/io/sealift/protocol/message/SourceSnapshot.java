@@ -4,5 +4,6 @@ import io.sealift.model.DataKeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 
-/** The source of a copied snapshot, and the region that holds it. */
+/** Identifies the snapshot from which a copy reads. 
+ * @param sealId the id of that snapshot's data key */
 public record SourceSnapshot(RegionId region, SnapshotId snapshotId, DataKeyId sealId) {}

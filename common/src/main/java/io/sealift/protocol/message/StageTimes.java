@@ -7,7 +7,7 @@ import java.util.Map;
  * parallel, so their sum can be longer than the copy.
  *
  * @param keyServiceMillis waiting for the region's key service to wrap or unwrap a data key
- * @param turnMillis waiting for a turn to move bytes
+ * @param turnMillis waiting for other attempts, because an agent limits its concurrent transfers
  * @param limitMillis waiting because of the rate limit
  * @param sourceMillis waiting until the source had read the first bytes
  * @param networkMillis receiving blocks, as fast as the source reads them
@@ -45,7 +45,7 @@ public record StageTimes(
         syncMillis + other.syncMillis);
   }
 
-  /** The milliseconds of each stage, by its name in metrics. */
+  /** Returns the milliseconds of each stage, keyed by the stage's name in metrics, such as {@code key-service} or {@code network}. */
   public Map<String, Long> byStage() {
     return Map.of(
         "key-service", keyServiceMillis,

@@ -6,7 +6,7 @@ import java.util.Base64;
 
 /**
  * A data key that was wrapped by a key of one region's key service. It can be unwrapped only there,
- * and only with the same context.
+ * and only with the encryption context (associated data) that was given when it was wrapped.
  *
  * @param keyId the wrapping key
  * @param keyVersion the version of the wrapping key, from 1
@@ -14,8 +14,7 @@ import java.util.Base64;
  */
 public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
   /**
-   * The prefix of every ciphertext from Vault's transit engine. It is 6 bytes long, so its base64
-   * form has no padding.
+   * The prefix of every ciphertext from Vault's transit engine. Its length is a multiple of 3, so all such ciphertexts also share a prefix in base64, and can be recognized without decoding.
    */
   public static final String VAULT_START = "vault:";
 
@@ -33,7 +32,7 @@ public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
     }
   }
 
-  /** Whether Vault has wrapped the key once more, so that the key ring alone cannot unwrap it. */
+  /** Whether the blob has a second layer of encryption, by Vault, on top of the key ring's. Unwrapping it then needs a call to Vault. */
   public boolean needsVault() {
     return blob.startsWith(VAULT_START_BASE64);
   }

@@ -17,12 +17,12 @@ import java.util.stream.Stream;
  * the site.
  *
  * @param image the image's description, without its holds
- * @param geometries one for each disk
- * @param latest whether the bare name means this image in its region
+ * @param geometries each disk's size and division into segments
+ * @param latest whether the name without a version, such as {@code web}, resolves to this image in this region
  * @param notice a message for users who request the latest version, saying that the region is
  *     behind or that a newer version is on its way
  * @param releasedLater for the latest image: the released versions that the region still lacks
- * @param history only for the latest image
+ * @param history the name's withdrawals and rollbacks; present only for the latest image
  * @param replaces the failed or lost copies that linked disks may still name
  * @param refusal why the image must not be read now
  */
@@ -41,7 +41,7 @@ public record SiteImage(
     return image.imageId().equals(id) || replaces.contains(id);
   }
 
-  /** Returns the highest version number that this entry mentions for the image's name. */
+  /** Returns the highest of these version numbers: this image's, those of later releases that the region still lacks, and those that were withdrawn, rolled back or deleted. */
   public int highestNumber() {
     return Stream.concat(
             releasedLater.stream(),

@@ -48,7 +48,7 @@ public sealed interface ViewMessage {
       List<ImageWithReaders> images,
       Optional<List<SignedRevocations>> revocations)
       implements ViewMessage {
-    /** A page without revocations. */
+    /** Creates a page with an empty {@code revocations} field. */
     public ViewPage(
         int number,
         String id,
@@ -78,9 +78,7 @@ public sealed interface ViewMessage {
    */
   record ClaimAnswered(AgentId agentId, String machine, Optional<Endpoint> heldAt)
       implements ViewMessage {
-    /**
-     * Hashes the agent id into 4,096 record keys, so that a site cannot fill the topic with
-     * invented ids. If a collision overwrites an answer, the agent repeats its request for the id.
+    /** Returns the Kafka record key, which contains a 12-bit hash of the agent id. Compaction keeps one record per key, so a site cannot fill the topic by inventing ids. If a hash collision overwrites an answer, the agent asks again.
      */
     @Override
     public String key() {
@@ -154,10 +152,9 @@ public sealed interface ViewMessage {
    */
   record ImageWithReaders(List<AccountId> readers, SignedImage image) {}
 
-  /**
-   * Commits a view, which consists of the pages with these ids. All other pages are empty.
+  /** The table of contents of a view. It commits the view by mapping each page number to the id of the {@link ViewPage} that belongs there. Unlisted pages are empty.
    *
-   * @param state the state of the journal that the view shows
+   * @param state the journal position at which the view was built
    * @param earlier the earlier periods of engine ownership that led to that state, the oldest first
    * @param id changes with the pages and the settings, but not with {@code state}
    * @param maxOfflineSeconds how long the site serves without a coordinator; absent for no limit

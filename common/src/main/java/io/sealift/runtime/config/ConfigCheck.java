@@ -2,9 +2,7 @@ package io.sealift.runtime.config;
 
 import java.util.List;
 
-/**
- * Checks that settings fit together. Values that could not be read are missing, so a check must use
- * only {@link ConfigValues#find}.
+/** Validates a combination of settings. It also runs if some settings are missing or invalid, so it must read them with {@link ConfigValues#find}; {@code get} would throw.
  */
 @FunctionalInterface
 public interface ConfigCheck {

@@ -26,8 +26,8 @@ public record ConfigKey<T>(
   private static final String FILE_SUFFIX = ".file";
 
   public ConfigKey {
-    // Only path settings may end in ".file". Other settings get that variant implicitly, so declare
-    // it only for a secret that must be reread at runtime.
+    // Every setting x has an implicit "x.file", which is read once at startup. Declare a name
+    // ending in ".file" only as the path of a secret that must be reread at runtime.
     if (!FORM.matcher(name).matches()
         || (name.endsWith(FILE_SUFFIX) && !type.equals(ConfigType.PATH))) {
       throw new IllegalArgumentException("not a name for a setting: " + name);
@@ -64,7 +64,7 @@ public record ConfigKey<T>(
     return name + FILE_SUFFIX;
   }
 
-  /** The environment variable, which overrides the configuration file. */
+  /** Returns the name of the environment variable that overrides this setting's value in the file, such as {@code SEALIFT_AGENT_SLOTS} for {@code agent.slots}. */
   public String variable() {
     return variable(name);
   }

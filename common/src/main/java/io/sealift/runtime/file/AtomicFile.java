@@ -110,7 +110,7 @@ public final class AtomicFile {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
     try {
-      // Other users can never read a private file, not even while it is written.
+      // Create the file as owner-only, so that others cannot read it while it is written.
       T result = writeFresh(fresh, content, PosixFilePermissions.asFileAttribute(PRIVATE));
       // Change the mode only if needed, because FAT and some network shares refuse chmod.
       if (!mode.equals(PRIVATE)) {

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * Free space that a writer must leave on its disk, so that other programs can continue to work.
- * Safe for use by many threads.
+/** Checks a disk's free space against a reserve that writers must leave free, so that other programs can continue to work. Thread-safe.
  */
 public final class DiskReserve {
   private static final long MEBIBYTE = 1 << 20;

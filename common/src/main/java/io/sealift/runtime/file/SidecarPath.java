@@ -3,9 +3,7 @@ package io.sealift.runtime.file;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/**
- * The path of a file that a program keeps next to a user's file while it works on it. File systems
- * allow names of 255 bytes, so a long name is replaced by its beginning and its hash.
+/** Builds the path of a working file next to a user's file, by appending a suffix to its name. If that comes close to the file system's limit of 255 bytes, the name is shortened and its hash is added.
  */
 public final class SidecarPath {
   private static final int MAX_NAME_BYTES = 255;

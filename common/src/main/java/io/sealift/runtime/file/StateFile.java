@@ -167,8 +167,7 @@ public final class StateFile<T> {
       return;
     }
     Directories.createMissingPrivate(Directories.of(path));
-    // Write under a unique name, because concurrent writers would share AtomicFile's temporary
-    // file.
+    // Processes share this file, and would collide on AtomicFile's fixed temporary name.
     Path temporary = path.resolveSibling("." + UUID.randomUUID());
     try {
       AtomicFile.writePrivate(temporary, json);

@@ -16,8 +16,7 @@ import java.util.UUID;
 /** Tests whether a directory is writable. */
 public final class WriteProbe {
   /**
-   * The size of the test write. Some file systems keep a smaller file in its inode, even if they
-   * are full.
+   * The size of the test write. A smaller write could succeed on a full disk, because some file systems store tiny files in the inode.
    */
   private static final int BYTES = 4096;
 

@@ -57,8 +57,8 @@ public final class RootPathChecks {
 
   /**
    * The first component of a path that another user can change.
-   *
-   * @param resolved the whole path, with the links before that component resolved
+   * @param cause names that component and its flaw, such as "/srv belongs to bob"
+ * @param resolved the whole path, with the links before that component resolved
    */
   record Exposure(String cause, Path resolved) {}
 
@@ -138,7 +138,7 @@ public final class RootPathChecks {
     try {
       return walk(path.toAbsolutePath(), demand, 0).map(Exposure::cause);
     } catch (NoSuchFileException e) {
-      // Check the normalized path too, because Java creates "missing/../name" as "name".
+      // Also check the normalized path: creating "missing/../name" in Java creates "name".
       Path normal = path.toAbsolutePath().normalize();
       return normal.equals(path.toAbsolutePath()) ? Optional.empty() : whyUntrusted(normal, demand);
     }
@@ -210,9 +210,7 @@ public final class RootPathChecks {
           (boolean) fact.apply("isSymbolicLink"));
     }
 
-    /**
-     * Whether this is a link in {@code /proc/PID/fd}. It leads to an open file, regardless of the
-     * target that it shows.
+    /** Whether this is a link in {@code /proc/PID/fd}. The kernel resolves such a link directly to the open file, not through the path that {@code readlink} returns.
      */
     boolean isDescriptor() {
       return DESCRIPTOR.matcher(path.toString()).matches();
@@ -246,7 +244,7 @@ public final class RootPathChecks {
       if ((mode & OTHERS_WRITE) != 0) {
         return Optional.of("all users can write to " + path);
       }
-      // A user's private group has the same number as the user.
+      // Trust the sudo caller's personal group, recognized by a gid equal to the caller's uid.
       boolean isPrivateGroup =
           isOfCaller(demand, "SUDO_GID", gid) && isOfCaller(demand, "SUDO_UID", gid);
       // Refuse group write access even for root's group, because that mode bit is also set when a

@@ -53,7 +53,7 @@ public record ServiceUser(EffectiveUser user) {
     }
   }
 
-  /** Lets the services read a file that only root can change, such as their settings. */
+  /** Gives one of root's files, such as the settings, the service user's group and mode 0640. The services can then read the file, but not change it. */
   public void grantRead(Path file) throws IOException {
     RootPathChecks.requireSafeLocation(file);
     Files.setAttribute(file, "unix:gid", user.groups().get(0));

@@ -35,8 +35,7 @@ public final class SymlinkSafeFile implements Closeable {
     this.descriptor = descriptor;
   }
 
-  /**
-   * Opens a file, a directory or a socket for callers that need a path.
+  /** Opens a file, directory or socket for an API that takes a path instead of a stream. If another user could redirect root's access with a symbolic link, the result's path is that of the open descriptor in {@code /proc}.
    *
    * @throws UntrustedPathException if root would follow a link that another user can change
    */
@@ -57,7 +56,7 @@ public final class SymlinkSafeFile implements Closeable {
         new SymlinkSafeFile(
             descriptors.resolve(Integer.toString(number)), () -> Descriptors.close(number));
     try {
-      // Check again after opening: the descriptor's link in /proc shows the file's real path.
+      // A link may have been swapped in since the first check, so check what was really opened.
       requireNoLink(file, Files.readSymbolicLink(opened.path), exposure.get());
       return opened;
     } catch (IOException e) {
@@ -165,8 +164,7 @@ public final class SymlinkSafeFile implements Closeable {
    */
   private static final class Descriptors {
     /**
-     * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Opening a file with O_PATH has no
-     * side effects.
+     * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. O_PATH only pins the file, so opening it cannot block on a FIFO or activate a device.
      */
     static final int ONLY_PATH = 010000000 | 02000000;
 

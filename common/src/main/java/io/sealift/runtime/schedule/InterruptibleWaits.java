@@ -19,7 +19,7 @@ public final class InterruptibleWaits {
     return new FailureException(FailureCode.AGENT_STOPPING, "the agent stops", cause);
   }
 
-  /** Something to wait for. */
+  /** A blocking wait with a timeout, such as for a lock. It is called repeatedly, and the stop signal is checked between the calls. */
   @FunctionalInterface
   public interface Event {
     /** Waits for at most this many milliseconds. Returns whether the event has happened. */

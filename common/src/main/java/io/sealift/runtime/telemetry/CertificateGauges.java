@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.Supplier;
 
-/** Shows how long the certificates of a process are still valid. */
+/** Registers gauges for the seconds that remain until each of a process's certificates expires. */
 public final class CertificateGauges {
   private CertificateGauges() {}
 

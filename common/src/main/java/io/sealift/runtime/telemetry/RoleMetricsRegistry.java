@@ -60,7 +60,7 @@ public final class RoleMetricsRegistry implements AutoCloseable {
     registry.close();
   }
 
-  /** Settings for all of the product's own metrics: their tags, and the buckets of durations. */
+  /** Adds the common tags to Sealift's own metrics, and the histogram buckets to its timers. Leaves the metrics of libraries unchanged. */
   private final class OwnMeters implements MeterFilter {
     @Override
     public Meter.Id map(Meter.Id id) {

@@ -44,8 +44,7 @@ public record CertificateAuthority(TlsCertificate self) {
         .selfSigned(now, valid);
   }
 
-  /**
-   * Creates a key and a certificate for it, for servers and clients.
+  /** Creates a key pair, and signs a certificate for it that is valid for both TLS servers and TLS clients.
    *
    * @param commonName the role's name
    * @param hosts names and IP addresses of the role

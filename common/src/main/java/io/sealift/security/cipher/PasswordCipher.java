@@ -91,9 +91,7 @@ public final class PasswordCipher {
         : Optional.empty();
   }
 
-  /**
-   * Whether the bytes were encrypted in a newer format version. Returns false if they can be
-   * decrypted in the current format, which means that only their version field is corrupt.
+  /** Whether a newer Sealift release encrypted these bytes, judging by their version field. To rule out a corrupt field, tries to decrypt them as the current version, and returns false if one of the passwords works.
    */
   public static boolean isNewer(byte[] sealed, List<String> passwords) {
     int version = sealed.length < OVERHEAD ? 0 : ByteBuffer.wrap(sealed).getInt();

@@ -49,10 +49,9 @@ final class SshSignatureVerifiers {
 
   private SshSignatureVerifiers() {}
 
-  /**
-   * Reads a public key.
+  /** Parses a public key in SSH's wire format, and returns a verifier for its signatures.
    *
-   * @throws IllegalArgumentException if it is malformed, weak, or of another type
+   * @throws IllegalArgumentException if it is malformed, weak, or not an Ed25519, ECDSA or RSA key
    */
   static Verifier read(byte[] key) {
     SshWireFormat fields = new SshWireFormat(key);

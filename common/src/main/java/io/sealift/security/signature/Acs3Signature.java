@@ -19,9 +19,7 @@ public final class Acs3Signature {
 
   private Acs3Signature() {}
 
-  /**
-   * Returns the canonical form of the request, with the given headers. The request must have a
-   * header {@code x-acs-content-sha256}.
+  /** Returns the normalized text that the signature covers: method, path, sorted query, the headers named in {@code signedHeaders}, and the body's hash. The request must carry that hash in the header {@code x-acs-content-sha256}.
    */
   public static String canonicalRequest(SignedRequest request, List<String> signedHeaders) {
     TreeSet<String> names = new TreeSet<>(signedHeaders);
@@ -81,8 +79,8 @@ public final class Acs3Signature {
   }
 
   static String canonicalQuery(List<Map.Entry<String, String>> query) {
-    // Sort by name first: "ResourceId.1" comes before "ResourceId.10", although '0' is less than
-    // '='.
+    // Sort the pairs before joining them. As joined text, "ResourceId.10=" would wrongly come
+    // before "ResourceId.1=".
     return query.stream()
         .sorted(Map.Entry.<String, String>comparingByKey().thenComparing(Map.Entry::getValue))
         .map(entry -> percentEncode(entry.getKey()) + "=" + percentEncode(entry.getValue()))

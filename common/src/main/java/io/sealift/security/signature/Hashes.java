@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** SHA-256 and HMAC-SHA256 as lower-case hexadecimal, HMAC-SHA1 as base64. */
+/** Static methods that compute and compare SHA-256 hashes and HMACs. */
 public final class Hashes {
   private Hashes() {}
 

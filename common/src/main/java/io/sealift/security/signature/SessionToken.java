@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * The token of a signed-in browser. Its text is {@code sealift-session1.<access key id>.<session
  * id>.<beginning>.<expiry>.<signature>}, with times in epoch seconds. The signature covers {@code
  * SEALIFT-SESSION-V1} and these four fields, joined by line feeds. It is an HMAC-SHA256 with the
- * access key's secret, like that of a {@link BearerToken}, but neither token can replace the other.
+ * access key's secret, like that of a {@link BearerToken}, but the different first line keeps one kind of token from passing as the other.
  * The token is valid only together with {@link #pageSecret}. It must not be logged.
  *
  * @param sessionId stays the same when the token is renewed; signing out ends the session with this
@@ -74,7 +74,8 @@ public record SessionToken(
         secret, "SEALIFT-PAGE-V1", accessKeyId, sessionId, String.valueOf(begun.getEpochSecond()));
   }
 
-  /** Whether the text is the session's page secret. Compares in constant time. */
+  /** Whether {@code given} equals this session's {@link #pageSecret}. Compares in constant time.
+ * @param secret the secret of the session's access key */
   public boolean hasPageSecret(String secret, String given) {
     return Hashes.equal(pageSecret(secret), given);
   }

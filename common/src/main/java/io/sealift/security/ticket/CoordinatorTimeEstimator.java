@@ -7,9 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The coordinators' time, for an agent with a clock that may be wrong. Safe for use by many
- * threads.
+/** Estimates the current time on the coordinators' clocks, because an agent's own clock may be wrong. It adds the elapsed monotonic time to the last time that a coordinator announced. Thread-safe.
  */
 public final class CoordinatorTimeEstimator {
   private final InstantSource wallClock;
@@ -18,10 +16,7 @@ public final class CoordinatorTimeEstimator {
   private Instant heardAt;
   private volatile boolean isLive;
 
-  /**
-   * The coordinator's clock reading minus the cluster's confirmed time, as of the last
-   * announcement. They differ after a clock jump, which the confirmed time follows only with a
-   * delay.
+  /** The size of a recent jump of the coordinator's clock that the engine has not accepted yet, as of the last announcement. Positive for a forward jump, and normally zero.
    */
   private Duration unconfirmed = Duration.ZERO;
 
@@ -101,7 +96,7 @@ public final class CoordinatorTimeEstimator {
 
   /**
    * Returns an upper estimate of the current time, for starting a period that must not end early.
-   * This is the coordinators' time, ignoring any backward clock jump that is not confirmed yet.
+   * This is the coordinators' time. If their clock has recently jumped back, the jump is added again, because it may be an error.
    */
   public synchronized Instant latest() {
     return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
@@ -109,7 +104,7 @@ public final class CoordinatorTimeEstimator {
 
   /**
    * Returns a lower bound of the current time, for actions that cannot be undone: the minimum of
-   * the local clock, the coordinators' clock and the cluster's confirmed time. Returns the epoch
+   * the local clock, the coordinators' clock and that clock without its recent jumps. Returns the epoch
    * until a coordinator has announced its time.
    */
   public synchronized Instant lowerBound() {

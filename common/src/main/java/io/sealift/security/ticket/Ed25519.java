@@ -77,7 +77,7 @@ public final class Ed25519 {
     }
   }
 
-  /** Returns a unique id that is derived from the public key. */
+  /** Returns the key's id: the first hexadecimal digits of its SHA-256. */
   public static String nameOf(PublicKey key) {
     return Hashes.sha256Hex(key.getEncoded()).substring(0, NAME_LENGTH);
   }

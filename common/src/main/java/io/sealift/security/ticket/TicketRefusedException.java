@@ -12,7 +12,7 @@ public final class TicketRefusedException extends Exception {
     super(reason);
   }
 
-  /** Refuses a correctly signed ticket that needs a newer release. */
+  /** Creates the exception for a correctly signed ticket that only a newer Sealift release can use. */
   TicketRefusedException(NewerReleaseException newer) {
     super("ticket " + newer.getMessage(), newer);
   }

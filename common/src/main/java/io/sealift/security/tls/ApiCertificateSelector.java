@@ -104,7 +104,7 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
             || hosts.stream()
                 .anyMatch(host -> host.equalsIgnoreCase(name) || host.equalsIgnoreCase(wildcard));
       }
-      // Without SNI, the client has used an IP address or, in Java, a name without a dot.
+      // Clients omit SNI for an IP address or (in Java) a dotless name, so look for such a host.
       return hosts.stream().anyMatch(host -> host.matches("[0-9.]+|[^.]+"));
     } catch (IOException e) {
       return false;

@@ -81,7 +81,7 @@ public final class CertificateMonitor implements AutoCloseable {
     return current.expiresAt();
   }
 
-  // An exception from "onReplaced" must not end the checks.
+  // Catches RuntimeException, so that a failing onReplaced callback does not stop the monitor.
   @SuppressWarnings("checkstyle:IllegalCatch")
   void look() {
     try {

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A process's certificate in a PEM file, which may be replaced at any time. Thread-safe. */
+/** Provides a process's TLS certificate from a PEM file, and picks up a replaced file without a restart. Thread-safe. */
 public final class ReloadingCertificate {
   private final Path file;
   private volatile X509Certificate last;

@@ -107,9 +107,7 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
     return all.stream().distinct().toList();
   }
 
-  /**
-   * The fast path: parses only the authorities that the chain names as issuers, because parsing all
-   * would slow down short commands.
+  /** Returns only those CA certificates of the bundle that contain an issuer name of this chain. This is tried first, because parsing the whole bundle would slow down short commands.
    */
   private List<X509Certificate> issuersOf(List<X509Certificate> chain) throws IOException {
     List<String> names =

@@ -17,7 +17,7 @@ import javax.net.ssl.KeyManagerFactory;
  * The TLS identity of a server or a client: its certificate, the certificates of its authorities,
  * and its private key.
  *
- * @param chain the own certificate first
+ * @param chain the leaf certificate, followed by its issuers
  */
 public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
   public TlsCertificate {
@@ -35,7 +35,7 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
     return CertificateExpiry.of(certificate());
   }
 
-  /** SHA-256 of the own certificate, in 64 hexadecimal digits. */
+  /** The SHA-256 of the leaf certificate (the first in the chain), as 64 hexadecimal digits. */
   public String sha256() {
     return LeafCertificateChecker.sha256(certificate());
   }

@@ -210,8 +210,8 @@ public final class Authenticator {
     AccessKeyRestrictions.requireAction(caller, action, now);
   }
 
-  /**
-   * Checks that the caller's scope covers the objects that these path parameters name.
+  /** Checks that the scope of the caller's access key covers the objects named in a request's URL.
+ * @param path the URL's path parameters, by name
    *
    * @throws RefusedException with {@code NOT_FOUND} for an object outside the scope
    */

@@ -32,10 +32,8 @@ final class CredentialLookup {
 
   /** A key with its unsealed secret. The identity is empty if the key is disabled or unknown. */
   record Credential(Optional<CallerIdentity> identity, Status status, String secret) {
-    /**
-     * Returns the owner if the key is enabled and the signature matches. All other cases get the
-     * same message, so that nobody can probe for keys. Only a caller who knows the secret of a
-     * suspended key learns of the suspension.
+    /** Returns the caller's identity if the access key is enabled and the signature matches, and otherwise refuses the request. An unknown key, a disabled key and a wrong signature get the same message, so that nobody can probe for keys. A suspension is revealed only after a correct signature.
+ * @param field the request field that the refusal names
      */
     CallerIdentity require(boolean matches, String field) {
       if (status == Status.UNKNOWN) {
@@ -65,9 +63,7 @@ final class CredentialLookup {
         new SealedCredential(Optional.empty(), Status.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
   }
 
-  /**
-   * Looks up an access key without decrypting its secret, which is fast enough to run under the
-   * cluster state's lock. Returns a dummy for an unknown id.
+  /** Looks up an access key. It leaves the secret encrypted, and so is fast enough for the cluster state's lock. An unknown id gets a dummy key, so that the response time does not reveal which keys exist.
    */
   SealedCredential find(ClusterState state, String accessKeyId) {
     return state

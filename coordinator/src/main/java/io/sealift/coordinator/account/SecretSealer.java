@@ -53,8 +53,8 @@ public final class SecretSealer {
                 .split("\\R", -1)));
   }
 
-  /**
-   * Parses the lines of a key file. Without lines, the result can neither seal nor unseal.
+  /** Creates a sealer from the lines of a key file, one key per line. With no lines, it can neither seal nor unseal.
+ * @param keyFile only for error messages; it is not read
    *
    * @throws IOException if a line is not 32 bytes in base64
    */
@@ -85,9 +85,7 @@ public final class SecretSealer {
     return Base64.getEncoder().encodeToString(key) + "\n";
   }
 
-  /**
-   * Returns the signer of catalogue entries. Its keys are derived from the keys in this sealer's
-   * key file.
+  /** Returns the signer of the records that coordinators vouch for, such as the image descriptions that hosts verify. Its Ed25519 keys are derived from this sealer's keys.
    */
   public TextSigner signer() {
     return new TextSigner(keys.stream().map(SecretKey::getEncoded).toList());

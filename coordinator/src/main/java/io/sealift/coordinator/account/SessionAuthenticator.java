@@ -47,17 +47,14 @@ public final class SessionAuthenticator {
     this.log = log;
   }
 
-  /**
-   * Creates the first token of a session. The token is valid only if {@link #signIn} accepts it.
+  /** Creates a session's first token from the access key that a user has entered, without checking that key. Pass the token to {@link #signIn}, which fails if the secret was wrong.
    */
   public static SessionToken claim(AccessKey given, String sessionId, Instant now) {
     Instant begun = now.truncatedTo(ChronoUnit.SECONDS);
     return SessionToken.of(given, sessionId, begun, begun.plus(VALIDITY));
   }
 
-  /**
-   * Checks the access key of a new session by the signature of its token. The check takes equally
-   * long for an unknown key and for a wrong secret.
+  /** Verifies the access key that a user has entered, by checking the token from {@link #claim} against the stored secret. The check takes equally long for an unknown key and for a wrong secret.
    *
    * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code
    *     DISABLED_ACCESS_KEY} or {@code SUSPENDED_ACCESS_KEY}
@@ -128,7 +125,7 @@ public final class SessionAuthenticator {
 
   /**
    * Returns the secret that the console's JavaScript must send with each request in addition to the
-   * session cookie, like a CSRF token. The token must have been accepted before.
+   * session cookie, like a CSRF token. Does not verify the session token, so the caller must have authenticated it.
    */
   public String pageSecret(SessionToken token) {
     return token.pageSecret(credentials.read(view, token.accessKeyId()).secret());
@@ -173,9 +170,7 @@ public final class SessionAuthenticator {
         RefusalReason.UNAUTHENTICATED, "cookie", "the session is invalid or has ended");
   }
 
-  /**
-   * Returns a token that expires later, or empty if no renewal is due or allowed. The token must
-   * have been accepted before.
+  /** Returns the session's token with a later expiry. Empty if the token is not yet close to expiring, or already lasts as long as {@link #LONGEST} allows. Does not verify the token, so the caller must have authenticated it.
    */
   public Optional<SessionToken> renewed(SessionToken token, Instant now) {
     Instant most = token.begun().plus(LONGEST);
@@ -187,7 +182,7 @@ public final class SessionAuthenticator {
         : Optional.empty();
   }
 
-  /** Ends the session at all coordinators. */
+  /** Ends the session at all coordinators, by publishing its id as a used nonce. The result is false if the session had already been ended. */
   public CompletionStage<Boolean> end(SessionToken token, Instant now) {
     Instant forgotten = now.plus(VALIDITY).plus(CLOCKS_DIFFER);
     nonces.use(token.accessKeyId(), END + token.sessionId(), forgotten, now);

@@ -5,7 +5,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Parses the date of a signature, which has exactly one valid format. */
+/** Parses the timestamp of a signed request. Accepts only the form {@code 2026-01-31T12:00:00Z}. */
 public final class SignatureDateParser {
   public static final String FORM = "must be a time in UTC like 2026-01-31T12:00:00Z";
 

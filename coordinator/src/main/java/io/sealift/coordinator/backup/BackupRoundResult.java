@@ -88,8 +88,7 @@ record BackupRoundResult(
   }
 
   /**
-   * Returns the backup status of the head office, followed by that of each region. No status is
-   * {@code PENDING}; the caller substitutes that value during a problem's grace period.
+   * Returns the backup status of the head office, followed by that of each region. Problems are returned as they are; it is the caller that shows a recent one as {@code PENDING}.
    */
   List<MachineBackupJson> machines(BackupClockReadings time) {
     MachineBackupJson headOffice = headOffice(time);

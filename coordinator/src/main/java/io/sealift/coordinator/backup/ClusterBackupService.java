@@ -210,7 +210,7 @@ public final class ClusterBackupService implements AutoCloseable {
     return regions;
   }
 
-  /** Returns this machine's recent boot ids, which identify reports from agents on this machine. */
+  /** Returns this machine's recent boot ids. An agent that reports one runs on this machine. */
   private Set<String> ownBoots() throws IOException {
     if (ownBoots.isEmpty()) {
       Path file = files.backups().resolve("boot-ids");

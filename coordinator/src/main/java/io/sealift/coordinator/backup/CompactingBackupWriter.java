@@ -42,8 +42,8 @@ final class CompactingBackupWriter {
    * tombstone.
    */
   void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
-    // Flush at each change of generation. A record's validity depends on the generations before it,
-    // so no record may move past one of another generation.
+    // Flush when the engine generation changes. Readers ignore a record that follows one of a newer
+    // generation, so a buffered record must be written before the new generation starts.
     var header = headers.lastHeader(JournalCodec.GENERATION_HEADER);
     byte[] owner = header == null ? new byte[0] : header.value();
     if (!Arrays.equals(owner, generation)) {

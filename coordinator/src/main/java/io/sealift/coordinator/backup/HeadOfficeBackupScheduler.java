@@ -95,9 +95,8 @@ final class HeadOfficeBackupScheduler {
     return failure;
   }
 
-  /**
-   * If the newest backup is too large to send to the sites, describes the records that take the
-   * most space in it.
+  /** If the newest backup is too large to send to the sites, returns its largest group of records, such as "the jobs of account acme". Otherwise empty.
+ * @param stored the head office's backups, the newest first
    */
   Optional<String> excess(List<StoredBackup> stored) {
     if (stored.isEmpty() || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_SIZE) {
@@ -110,9 +109,9 @@ final class HeadOfficeBackupScheduler {
     return Optional.of(heaviest);
   }
 
-  /**
-   * Writes a backup if one is due. After an error, {@link #failure} returns the reason until a
-   * backup succeeds.
+  /** Writes a backup if one is due. After an error, {@link #failure} returns the reason until a backup succeeds.
+ * @param isForced whether a user has just requested a backup
+ * @param isOwner whether this coordinator owns the engine; a standby waits longer before it writes
    */
   void update(
       PublicRecoveryKeyFile recovery,
@@ -131,10 +130,9 @@ final class HeadOfficeBackupScheduler {
               recovery.keys().current(),
               lastRequest(isForced));
       List<StoredBackup> stored = list(recovery.keys().current());
-      // If this coordinator has already saved this state, the second newest backup may also count
-      // as current.
-      // Otherwise two coordinators with different settings would take turns writing backups
-      // endlessly.
+      // Coordinators with different settings compute different state hashes. If only the newest
+      // backup counted as current, two that share a directory would supersede each other's backups
+      // endlessly. So after saving this state, also accept the second newest.
       Optional<StoredBackup> last =
           stored.stream()
               .limit(state.equals(savedState) ? 2 : 1)

@@ -122,7 +122,7 @@ public final class JournalSummary {
     return unconfirmed;
   }
 
-  /** Whether a coordinator with these secrets can use the journal. */
+  /** Whether these keys belong to this journal's cluster: they decrypt at least one access key secret in the journal, or the journal has none. */
   public boolean opensWith(SecretSealer secrets) {
     return secrets.fits(accounts.values());
   }

@@ -162,7 +162,7 @@ public final class ClusterCertificates implements AutoCloseable {
     return apiFiles.get();
   }
 
-  /** Watches a certificate of this coordinator. */
+  /** Adds a certificate that this coordinator presents to those that are monitored for expiry. */
   public void watch(Holder holder, Supplier<X509Certificate> certificate) {
     ownCertificates.put(holder, certificate);
   }

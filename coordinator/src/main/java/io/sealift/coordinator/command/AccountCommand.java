@@ -78,7 +78,7 @@ public sealed interface AccountCommand extends Command {
    */
   record NewKey(String id, String sealedSecret) {}
 
-  /** The possible changes of a key. */
+  /** What a command can do to an access key. */
   enum KeyChange {
     ENABLE,
     DISABLE,

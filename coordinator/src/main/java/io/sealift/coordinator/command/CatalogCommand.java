@@ -15,7 +15,7 @@ public sealed interface CatalogCommand extends Command {
   /** Creates an image from snapshots. Outcome: the image's id. */
   record CreateImage(CreateImageRequest request) implements CatalogCommand {}
 
-  /** Cancels an unfinished copy. Outcome: the id of the new image. */
+  /** Cancels the unfinished copy that is creating the image {@code imageId}. Outcome: that id. */
   record CancelCopy(String region, String imageId) implements CatalogCommand {}
 
   /** Creates another snapshot of an imported disk. Outcome: the snapshot's id. */
@@ -45,7 +45,7 @@ public sealed interface CatalogCommand extends Command {
   /**
    * Removes a hold. Outcome: the hold's id.
    *
-   * @param scopedKey the caller's access key, if it has a scope
+   * @param scopedKey the caller's access key, if it has a scope. Such a key may remove only the holds that it has added
    */
   record RemoveHold(ImageId imageId, String holdId, Optional<String> scopedKey)
       implements CatalogCommand {}
@@ -83,7 +83,7 @@ public sealed interface CatalogCommand extends Command {
   }
 
   /**
-   * Adds and removes tags of resources. Outcome: the kind of resource.
+   * Adds and removes tags of resources. Outcome: their {@link ResourceType}.
    *
    * @param removedKeys tags to remove before the new ones are added
    */
@@ -117,7 +117,7 @@ public sealed interface CatalogCommand extends Command {
   record ProtectKey(String keyId, boolean deletionProtected, Optional<String> description)
       implements CatalogCommand {}
 
-  /** Stores a key's rotation interval as the text that the client sent. Outcome: the key's id. */
+  /** Stores how an Alibaba Cloud client has spelled a key's rotation interval, such as {@code 7d} instead of {@code 604800s}, so that the API can return the same text. Outcome: the key's id. */
   record KeepIntervalText(String keyId, String text) implements CatalogCommand {}
 
   /** What happens to the snapshots of a deleted image. */
@@ -134,20 +134,20 @@ public sealed interface CatalogCommand extends Command {
     STACK
   }
 
-  /** Which tags are removed. */
+  /** Whether {@link ChangeTags} removes only the tags in {@code removedKeys}, or all tags. */
   enum TagRemoval {
     NAMED,
     ALL
   }
 
-  /** Whether an alias must exist already. */
+  /** Whether {@link PutAlias} refuses an existing alias (to create one) or requires it (to move it). */
   enum ExistingAlias {
     REFUSED,
     REQUIRED
   }
 
   /**
-   * The parameters of {@code CreateImage}.
+   * The parameters of the action {@code CreateImage} of Alibaba Cloud's ECS API.
    *
    * @param snapshots the snapshot of the system disk is first
    */
@@ -166,7 +166,7 @@ public sealed interface CatalogCommand extends Command {
     }
   }
 
-  /** The parameters of {@code CreateSnapshot}. */
+  /** The parameters of the action {@code CreateSnapshot} of Alibaba Cloud's ECS API. */
   record CreateSnapshotRequest(
       String diskId,
       Optional<String> name,
@@ -180,7 +180,7 @@ public sealed interface CatalogCommand extends Command {
     }
   }
 
-  /** The parameters of {@code ModifyImageAttribute}. Missing ones remain unchanged. */
+  /** The parameters of the action {@code ModifyImageAttribute} of Alibaba Cloud's ECS API. Omitted attributes remain unchanged. */
   record ImageChange(
       String region,
       String imageId,

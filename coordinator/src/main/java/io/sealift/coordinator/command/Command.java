@@ -138,7 +138,8 @@ public sealed interface Command
    * Rebuilds the catalogue from a region's store and key ring. Only for administrators. Outcome:
    * the operation's id.
    *
-   * @param adopt the ids of unsigned catalogue entries in the store to accept anyway, or {@code
+   * @param effect {@code TELL} for a dry run
+ * @param adopt the ids of unsigned catalogue entries in the store to accept anyway, or {@code
    *     all}
    */
   record RebuildRegion(String region, Effect effect, List<String> adopt) implements Command {
@@ -175,7 +176,9 @@ public sealed interface Command
   /**
    * Confirms the permanent loss of a region's key ring or, if the ring is only outdated, of its
    * missing keys. Only for administrators. Outcome: the operation's id.
-   */
+ *
+ * @param effect {@code TELL} for a dry run
+ */
   record AcceptKeyRing(String region, Effect effect) implements Command {}
 
   /** The actions of {@link ControlJob}. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The commands about versions and replication rules. The outcome is the name, unless a command says
+ * The commands about versions and replication rules. A command's outcome (the text that the engine returns) is the image name, such as {@code web}, unless a command says
  * otherwise.
  */
 public sealed interface ImageVersionCommand extends Command {

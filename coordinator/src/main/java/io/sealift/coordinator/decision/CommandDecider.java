@@ -133,8 +133,8 @@ record CommandDecider(DecisionContext context) implements Decider {
           RebuildScheduler.newRebuild(rebuild.effect()).withAdopt(rebuild.adopt()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
       String restoredAt = new RestoreDecider(context).confirm(account, confirm);
-      // Applies the replication rules in the same transaction. Otherwise sites would briefly go
-      // back to the version that was the latest in the backup.
+      // Rules release nothing until the confirmation, so apply them in its transaction. Otherwise
+      // sites would briefly go back to the version that was the latest in the backup.
       for (ImageNameId nameId : List.copyOf(state().names().withRules())) {
         var unused = new ReplicationReconciler(context).reconcile(nameId);
       }

@@ -254,7 +254,7 @@ public final class EngineDecider {
   /**
    * Records a registration of an agent.
    *
-   * @param heardAt the {@link EngineClock} of the registration
+   * @param heardAt when the registration arrived, by the {@link EngineClock}
    */
   public void agentRegistered(AgentMessage.AgentRegistered agent, Instant heardAt) {
     roster.heard(agent, heardAt);

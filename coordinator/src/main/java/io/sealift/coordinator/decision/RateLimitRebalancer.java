@@ -80,8 +80,8 @@ final class RateLimitRebalancer {
    */
   private int direct(BatchChanges changes, RegionId region, int most) {
     Pass pass = passes.getOrDefault(region, NONE);
-    // Finish the current pass over the jobs even if agents have joined or left since it began.
-    // Restarting at every change could starve the last jobs.
+    // A pass over the jobs keeps the count of agent changes from its start, so a later change
+    // causes another pass. Restarting at every change could starve the last jobs.
     long moves =
         pass.last().isPresent() ? pass.moves() : roster.membershipChanges(region, changes.time());
     NavigableSet<CopyJobId> all = changes.state().segmentQueue().limitedJobs(region);

@@ -155,8 +155,8 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     List<Decision> expiries = new ArrayList<>(new RosStackDecider(context).expiries(isSkipped));
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
-    // The end times of jobs and operations are wall-clock times, so compare them with the wall
-    // clock, not with EngineClock.
+    // End times are wall-clock times, so EngineClock cannot be used. Cap the wall clock near the
+    // journal's last trusted reading, so that a forward jump archives nothing early.
     Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
     state()
         .expiry()
@@ -178,8 +178,8 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
         job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
-    // Also check the age of the job's request, because a slow clock may have dated the job's end
-    // too early.
+    // A wall clock that was behind dates the job's end too early. So also require that the job's
+    // request is old enough by the engine's clock.
     if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
       changes().archive(ArchivedJobOrOperation.of(state(), job));
       request.ifPresent(accepted -> changes().remove(accepted.key()));

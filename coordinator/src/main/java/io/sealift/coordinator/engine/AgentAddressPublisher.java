@@ -99,7 +99,7 @@ final class AgentAddressPublisher implements RecordHandler {
    * Publishes the agent addresses that have changed since the last call.
    *
    * @param isInCharge whether this coordinator owns the engine, and Kafka answers
-   * @param now the time of the registry's clock
+   * @param now the current time, by the clock that {@code agents} uses
    */
   void step(AgentRegistry agents, boolean isInCharge, Instant now) throws InterruptedException {
     if (!isInCharge || !hasCaughtUp) {
@@ -135,7 +135,7 @@ final class AgentAddressPublisher implements RecordHandler {
     }
   }
 
-  // Removing an address is not rate-limited, because a stolen agent key must always stop working.
+  // Only new addresses are rate-limited. A removal must go out, as it can revoke a stolen key.
   private void publish(QualifiedAgentId name, Optional<AgentAddress> wanted, Instant now)
       throws IOException, InterruptedException {
     @Nullable AgentAddress known = published.get(name);

@@ -21,7 +21,7 @@ public interface CommandSender {
   CompletableFuture<CommandOutcome> send(
       AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId);
 
-  /** Sends a command of the coordinator itself. */
+  /** Sends a command that the coordinator issues on its own, and so without a user's access key. */
   default CompletableFuture<CommandOutcome> send(
       AccountId account, TraceParent trace, Command command) {
     return send(account, trace, command, Optional.empty());

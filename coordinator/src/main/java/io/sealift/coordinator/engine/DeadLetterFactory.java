@@ -54,8 +54,7 @@ final class DeadLetterFactory {
   }
 
   /**
-   * Copies the original headers that fit into the dead letter. A header that is too large is
-   * dropped instead of truncated, because a partial signature is useless.
+   * Copies the failed record's headers to the dead letter, except those named in {@code ours}, the dead letter's own headers. A header that does not fit is dropped, not truncated, because a partial signature is useless.
    */
   private static void keep(
       Iterable<Header> headers, Map<String, Object> ours, ProducerRecord<String, byte[]> letter) {

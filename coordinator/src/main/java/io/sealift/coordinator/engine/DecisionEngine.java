@@ -110,7 +110,7 @@ public final class DecisionEngine implements AutoCloseable {
   /**
    * The objects that the engine shares with the rest of its process.
    *
-   * @param journal must be read until the engine is closed
+   * @param journal must keep running until the engine is closed
    */
   public record EngineEnvironment(
       Clock clock,

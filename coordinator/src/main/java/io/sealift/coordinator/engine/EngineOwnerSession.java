@@ -31,9 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One period in which this coordinator owns the engine. It decides records and appends each batch
- * of changes to the journal. An input that cannot be decided is set aside, and the next one is
- * decided. Confined to the engine's thread.
+ * Runs the engine from the moment this coordinator becomes its owner until it loses that role. Decides input records, and appends each batch of changes to the journal. An input that cannot be decided becomes a dead letter, and blocks no others. Confined to the engine's thread.
  */
 final class EngineOwnerSession implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(EngineOwnerSession.class);
@@ -173,7 +171,7 @@ final class EngineOwnerSession implements AutoCloseable {
   /**
    * Processes new input records, and runs the time-based decisions that are due.
    *
-   * @param hears whether Kafka answers
+   * @param hears whether Kafka is reachable; if not, the engine's clock stands still
    * @return whether decisions about input records were appended to the journal
    */
   boolean step(ConsumerRecords<String, byte[]> records, boolean hears)

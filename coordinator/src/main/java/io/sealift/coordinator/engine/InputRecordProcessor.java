@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 final class InputRecordProcessor {
   private static final Logger LOGGER = LoggerFactory.getLogger(InputRecordProcessor.class);
 
-  /** The failures after which a task is published again, however often they occur. */
+  /** The codes with which an agent returns a task without having failed at it. The task is retried without limit, so these reports must be rate-limited. */
   private static final Set<FailureCode> HANDED_BACK =
       Set.of(FailureCode.AGENT_STOPPING, FailureCode.PAUSED, FailureCode.CANCELLED);
 
@@ -90,8 +90,7 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Sets the current end offsets of the input topics. Records before these offsets are backlog, and
-   * later records count as just written.
+   * Passes the input topics' current end offsets to the {@link RecordAgeEstimator}. Records before these offsets can be old; later ones count as just written.
    */
   void readingFrom(Map<TopicPartition, Long> ends) {
     age.readingFrom(ends);
@@ -168,9 +167,7 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Marks the commands whose deadline has passed, so that they are skipped when the refused batch
-   * is retried. Returns whether there are any such commands. The check uses the current estimate of
-   * the brokers' time, because their clock may have been corrected between two appends.
+   * Call this after a batch was refused. Marks its commands whose deadline has passed, so that the retry skips them, and returns whether it found new ones. Reads the brokers' time anew, because their clock might have been corrected since the last append.
    */
   boolean dropLate() {
     Instant now = brokerTime.instant();
@@ -270,8 +267,7 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Whether the report advances work that users have requested. Such a report is not rate-limited,
-   * because the requested work already limits how much such reports can change.
+   * Whether the report is about the progress or result of a task. Such reports are exempt from the limit on a region's journal writes, because they can change only work that the engine has assigned.
    */
   private static boolean advancesWork(ReportMessage message, ClusterState state) {
     if (message instanceof ReportMessage.KeyChanged changed) {
@@ -322,8 +318,7 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Decides an unsolicited message if its region's token bucket is not empty, and charges the
-   * bucket for the bytes that the decision writes to the journal.
+   * Runs the decision for a message that a region has sent on its own, not as the result of a task. Drops the message if the region's token bucket is empty. Otherwise charges the bucket for the bytes written, so that no region can flood the journal.
    */
   private void unasked(MessageFromRegion message, BatchChanges changes, Runnable decision) {
     BatchChanges.Savepoint before = changes.savepoint();

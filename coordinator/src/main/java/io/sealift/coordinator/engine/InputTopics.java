@@ -12,9 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The input topics of the engine: commands, copy requests, and the reports and registrations of
- * each region's agents. Every topic has one partition. The coordinator that is assigned the
- * partition of the commands topic gets all topics that it subscribed to. No coordinator reads
- * topics of a region that the owner does not know yet.
+ * each region's agents. Every topic has one partition. Whichever coordinator is assigned {@link #OWNERSHIP} owns the engine, and gets all the other topics that it subscribes to. A new region's topics therefore wait until that owner subscribes to them.
  */
 final class InputTopics {
   static final TopicPartition OWNERSHIP = new TopicPartition(Topics.COMMANDS, 0);
@@ -48,8 +46,8 @@ final class InputTopics {
     Map<String, Object> properties = settings.consumer(Topics.ENGINE_GROUP);
     properties.put(
         ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, OneOwnerAssignor.class.getName());
-    // A killed coordinator that restarts quickly gets its assignment back without waiting for the
-    // old session to time out.
+    // Static membership: a killed coordinator that restarts quickly gets its partitions back
+    // without waiting for its old session to time out.
     properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, member(member.coordinatorId()));
     int sessionMillis = (int) member.sessionTimeout().toMillis();
     properties.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMillis);

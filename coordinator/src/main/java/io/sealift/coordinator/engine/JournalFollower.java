@@ -175,7 +175,7 @@ public final class JournalFollower implements RecordHandler {
     }
     lock.lock();
     try {
-      // Remove in reverse key order, because the indexes need a job until its targets are gone.
+      // Reverse key order removes targets before their job, which the indexes still look up.
       for (String key : deleted.stream().sorted(Comparator.reverseOrder()).toList()) {
         // Keep the entity in the engine's state if the engine has just written it again.
         if (state.find(key).equals(view.read(known -> known.find(key)))) {
@@ -251,8 +251,8 @@ public final class JournalFollower implements RecordHandler {
   }
 
   private void apply(ConsumerRecord<String, byte[]> record) {
-    // Take the lock before decoding: if the local engine is still appending this record, its entity
-    // is cached afterwards and needs no decoding.
+    // A record not yet in the state needs the lock. Take it before decoding: if the local engine is
+    // appending this record, we wait for it, and can then use its cached entity.
     boolean isNew = record.offset() >= end;
     if (isNew) {
       lock.lock();
@@ -353,7 +353,7 @@ public final class JournalFollower implements RecordHandler {
    */
   ClusterState state() throws UnusableJournalException {
     if (!unknown.isEmpty()) {
-      // Prefer the error of a wholly unreadable record: only it names the required release.
+      // Prefer `hidden` (wholly undecodable records): only its errors name the release needed.
       throw new UnusableJournalException(
           (hidden.isEmpty() ? unknown : hidden).values().iterator().next());
     }
@@ -378,8 +378,7 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Must be called when the journal has stored records of this coordinator's engine. The state
-   * already contains their changes.
+   * Notes the records that the local engine has just committed, so that they are not applied to the state a second time when they are read back.
    */
   void appended(long firstOffset, long lastOffset, Map<String, Optional<Entity>> records) {
     if (lastOffset - firstOffset + 1 != records.size()) {

@@ -109,7 +109,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     }
   }
 
-  /** Handles the deletion and recreation of the archive topic. Does nothing for other topics. */
+  /** Tells the archive's reader that a Kafka topic was deleted and created again. Has an effect only for the archive topic. */
   public void recreated(String topic) {
     reader.recreated(topic);
   }

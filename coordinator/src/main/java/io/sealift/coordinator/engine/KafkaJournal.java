@@ -116,8 +116,8 @@ public final class KafkaJournal implements Journal {
       LinkedHashMap<String, Optional<Entity>> records = new LinkedHashMap<>();
       EngineClaim claim = new EngineClaim(generation, coordinatorId, clock.instant());
       records.put(claim.key(), Optional.of(claim));
-      // Rewrite each entity that a fenced owner has overwritten. Otherwise compaction would keep
-      // only that owner's invalid record.
+      // Where a key's last record is an invalid one from a former owner, write the valid value
+      // again, because Kafka's compaction keeps only the last record of each key.
       journal.ignored().forEach(key -> records.put(key, state.find(key)));
       append(records, Outbox.EMPTY);
       state.apply(claim.key(), claim);
@@ -273,9 +273,8 @@ public final class KafkaJournal implements Journal {
       firstAppended = Math.min(firstAppended, at.offset());
       lastAppended = at.offset();
       datedMillis = at.timestamp();
-      // Pair the broker's timestamp with the local time at the transaction's start, because a
-      // broker with a slow disk responds long after it has
-      // set the record's timestamp.
+      // Note the local time that matches datedMillis, for time(). Use the transaction's start, not
+      // now: a broker with a slow disk responds long after it has set the timestamp.
       datedAtNanos = begin;
     }
   }

@@ -44,7 +44,7 @@ public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
   public GroupAssignment assign(Cluster cluster, GroupSubscription group) {
     Map<String, Subscription> members = group.groupSubscription();
     Subscription owner = members.values().stream().min(OWNER_FIRST).orElseThrow();
-    // Kafka requires that a member gives up a partition before another member gets it.
+    // Leave out partitions that other members still own: Kafka requires their release first.
     Set<TopicPartition> taken =
         members.values().stream()
             .filter(member -> !member.equals(owner))

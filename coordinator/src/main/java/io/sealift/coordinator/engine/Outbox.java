@@ -8,9 +8,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The messages that follow from journal records. Messages and input offsets are committed together
- * with the records. Tasks are sent after the records are durable. They contain only data that the
- * journal has. If a task is lost, it is published again because no agent starts it.
+ * The Kafka records to send along with one batch of journal records. {@code messages} and {@code offsets} are committed in the batch's transaction. {@code tasks} are sent after it, so a crash can lose them. The engine then sees that no agent starts them, and builds them again from the journal.
  *
  * @param offsets the offsets of the input topics to commit; may be empty
  * @param deadline the latest time, by the brokers' clock, at which the transaction may begin

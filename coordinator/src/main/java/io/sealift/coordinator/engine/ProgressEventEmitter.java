@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Reports the progress of running targets as events, at a bounded rate. They change no entity, so
- * the journal gets nothing. Confined to the engine's thread.
+ * Reports the progress of running targets as events, at a bounded rate. These events change no state, so they add no record to the journal. Confined to the engine's thread.
  */
 final class ProgressEventEmitter {
   private static final Duration ROUND = Duration.ofSeconds(1);
@@ -51,8 +50,8 @@ final class ProgressEventEmitter {
 
   /** Adds the events that are due. The targets that have waited the longest come first. */
   void addTo(BatchChanges changes, Instant now) {
-    // Use the absolute difference, because the engine's time may go back when this coordinator
-    // becomes the owner again.
+    // Emit at most once per ROUND. abs() is needed because the engine's clock can resume at an
+    // earlier time when this coordinator becomes the owner again.
     if (Duration.between(lastRound, changes.time()).abs().compareTo(ROUND) < 0) {
       return;
     }

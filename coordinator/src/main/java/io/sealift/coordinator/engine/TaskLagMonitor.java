@@ -102,7 +102,7 @@ public final class TaskLagMonitor implements AutoCloseable {
   @Override
   public void close() {
     repeating.close();
-    // The result of a running query is no longer needed.
+    // Do not wait for a running lag query, as nobody needs its result.
     admin.close(Duration.ZERO);
   }
 }

@@ -71,7 +71,7 @@ public final class UserEventRouter {
         refusal.id(), refusal.type(), refusal.subject(), refusal.time(), data);
   }
 
-  // CloudEvents have their own version field, so the codec's version is left out.
+  // Writes plain JSON without Sealift's message version, because a CloudEvent has its own.
   private static ProducerRecord<String, byte[]> record(String topic, JobEventMessage event) {
     return new ProducerRecord<>(topic, event.subject(), StrictJson.bytes(event));
   }

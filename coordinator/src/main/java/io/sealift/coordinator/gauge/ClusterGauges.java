@@ -46,7 +46,7 @@ public final class ClusterGauges {
   private final TargetGauges targets;
   private final ReplicationLagGauges versions;
 
-  /** The gauges are empty until the first {@link #refresh}. */
+  /** Creates the gauges, which have no values until the first {@link #refresh}. */
   public ClusterGauges(
       ClusterStateReplica view,
       LiveAgents agents,

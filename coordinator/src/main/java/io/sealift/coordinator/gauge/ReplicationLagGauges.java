@@ -98,8 +98,7 @@ final class ReplicationLagGauges {
   }
 
   /**
-   * Adds a series for each of the oldest missing versions. Skips duplicates, which occur if a host
-   * keeps one image in several places.
+   * Exports how long each version has been missing, for the {@link #MAX_NAMED} oldest gaps. Skips gaps with the same metric tags, which occur if a host keeps one image in several places.
    */
   private void addOldest(List<MissingVersion> gaps, Instant now) {
     Set<Tags> named = new HashSet<>();
@@ -212,7 +211,7 @@ final class ReplicationLagGauges {
     }
     return firstCreated(
             named, named.releasedAfter(named.id().version(has)).stream().map(named.id()::version))
-        // Without a newer release, the host is behind because of a rollback.
+        // If nothing newer was released, the host has missed a rollback, so count from that.
         .or(() -> lastDecision(named))
         .orElseGet(() -> named.createdAt(latest));
   }

@@ -80,8 +80,8 @@ final class TargetGauges {
     }
   }
 
-  // A target that is seen for the first time counts as just changed. Otherwise, the first scrape
-  // after a restart or a long pause would raise a false alarm.
+  // Returns when the target's state or byte count last changed. For a target not seen before, that
+  // is now, or the first scrape after a restart or long pause would report a false stall.
   private LastProgress lastChange(TargetCopy target, long bytesDone, Instant now) {
     LastProgress fresh = new LastProgress(target.state(), bytesDone, now);
     LastProgress known = seen.getOrDefault(target.id(), fresh);

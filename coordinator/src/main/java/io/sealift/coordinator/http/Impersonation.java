@@ -70,8 +70,8 @@ final class Impersonation {
     boolean isLook = call.audit().action().startsWith("GET");
     return state
         .image(path.getOrDefault("imageId", ""))
-        // An administrator reads an image that is shared with them as an ordinary recipient, not as
-        // its owner, and so can still export the image.
+        // Do not switch to the owner for a GET of an image that the administrator owns or has a
+        // share of. Under their own account, they can still export it.
         .filter(image -> !isLook || state.images().relation(call.account(), image).isEmpty())
         .map(Image::account)
         .or(() -> state.job(work).map(CopyJob::account))

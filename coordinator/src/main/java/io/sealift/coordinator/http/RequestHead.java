@@ -70,7 +70,7 @@ public record RequestHead(SignedRequest signed, QueryString query) {
         query);
   }
 
-  /** Returns whether the request only reads. */
+  /** Returns whether this is a GET request, and so changes nothing. */
   boolean isLook() {
     return signed.method().equals("GET");
   }

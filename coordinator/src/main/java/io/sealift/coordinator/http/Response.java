@@ -35,7 +35,7 @@ public sealed interface Response {
   /** One server-sent event. Its {@code data} is sent as JSON. */
   record Event(String name, Object data, StreamPosition position) {}
 
-  /** Whether more events follow. */
+  /** Tells whether a server-sent event is the last one of its stream. */
   enum StreamPosition {
     ONGOING,
     LAST

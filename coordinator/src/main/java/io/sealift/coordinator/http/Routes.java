@@ -28,8 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns endpoints to paths and methods. Resources add their endpoints, then {@link #handler}
- * serves them.
+ * The routing table of the REST API. Each resource class registers its endpoints by path and HTTP method, and {@link #handler} then serves them.
  */
 public final class Routes {
   /** The default limit for a JSON body. */

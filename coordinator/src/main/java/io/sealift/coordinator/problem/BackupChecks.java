@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The problems of backups and of the recovery key. Only administrators see them. */
+/** Finds the problems of backups and of the recovery key. Only administrators see them. */
 final class BackupChecks {
   private static final String CLUSTER = "cluster";
   private static final Remedy AGAIN = Remedy.of("to try again now", "backup create");
@@ -93,8 +93,7 @@ final class BackupChecks {
   }
 
   /**
-   * Reports one cluster-wide problem if the head office's backups are unsent, stored on only one
-   * machine, or disabled. Regions only inherit these states, so they get no separate problem.
+   * Returns one problem for the whole cluster if the head office's backup has not reached a site, has nowhere to go but this machine, or is turned off. The regions' backups suffer from the same cause, so they get no problems of their own.
    */
   private static Optional<ProblemFinding> ofCluster(
       MachineBackupJson headOffice, List<RegionId> branches) {

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The problems of links, restores, certificates and clocks. Only administrators see them, except
+ * Finds the problems of links, restores, certificates and clocks. Only administrators see them, except
  * for links that block a user's copy.
  */
 final class ClusterChecks {
@@ -42,8 +42,8 @@ final class ClusterChecks {
   static void clocks(
       ClusterState state, LiveAgents agents, Instant now, List<ProblemFinding> found) {
     Duration jump = ClockReading.of(state).map(ClockReading::jump).orElse(Duration.ZERO);
-    // Downtime looks like a forward jump of the clock. So report a forward jump of less than a day
-    // only if it happened while this process was running.
+    // True if the clock jumped while this process ran. Otherwise a forward jump of less than a day
+    // is not reported, because it could just be the time for which the cluster was down.
     boolean wasSeen = isLarge(Duration.between(STEADY.instant(), now));
     if (isLarge(jump) && (wasSeen || jump.isNegative() || jump.toDays() > 0)) {
       String message =

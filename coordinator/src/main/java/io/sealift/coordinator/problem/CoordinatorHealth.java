@@ -30,7 +30,9 @@ public final class CoordinatorHealth {
   private Optional<Instant> notReadySince = Optional.empty();
 
   /**
-   * @param failure returns why a part of the coordinator has stopped, if one has
+   * Creates a tracker that combines Kafka's health with two other sources.
+ *
+ * @param failure returns why a part of the coordinator has stopped, if one has
    * @param shortage returns which disk of Kafka is almost full, if there is one
    */
   public CoordinatorHealth(

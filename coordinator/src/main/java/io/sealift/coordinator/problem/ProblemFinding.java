@@ -20,8 +20,7 @@ import java.util.function.Predicate;
 
 /**
  * A problem as a check reports it, with the callers that may see it. Unless the check says
- * otherwise, its severity is {@code NEEDS_PERSON}, and only administrators see it. Guarded by its
- * {@link ProblemMonitor}.
+ * otherwise, its severity is {@code NEEDS_PERSON}, and only administrators see it. Not thread-safe: used only under the lock of {@link ProblemMonitor}.
  */
 final class ProblemFinding {
   final ProblemCode code;
@@ -70,7 +69,7 @@ final class ProblemFinding {
     return this;
   }
 
-  /** Adds a sentence that only administrators may read. */
+  /** Adds a sentence to the problem's text that is shown only to administrators. */
   ProblemFinding forAdministrators(String sentence) {
     secret = " " + sentence;
     return this;
@@ -211,7 +210,7 @@ final class ProblemFinding {
         words.orElse(own.message()),
         words.isEmpty() ? own.detail() : Optional.empty(),
         until,
-        // Drop the advice to read an offline site's log, because the cause is already known.
+        // NO_AGENT's remedy is to look for the cause in the site's log, but here it is known.
         code == ProblemCode.NO_AGENT ? Optional.empty() : own.remedy(),
         region,
         own.image());

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The problems of a region's agents, store and keys. They are visible to every caller that may use
+ * Finds the problems of a region's agents, store and keys. They are visible to every caller that may use
  * the region.
  */
 record RegionChecks(
@@ -35,7 +35,7 @@ record RegionChecks(
   /** A store is nearly full below this free fraction, as in the alert SealiftStoreNearlyFull. */
   private static final double NEARLY_FULL = 0.1;
 
-  /** Extra advice for trial clusters, which have no command that starts a single agent. */
+  /** Appended to advice about starting an agent. A trial cluster ({@code sealift up}) can only be restarted as a whole. */
   private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
 
   /**
@@ -136,7 +136,7 @@ record RegionChecks(
   }
 
   /**
-   * Reports two machines with one agent id. Either can be the clone, as it may have started first.
+   * Reports that two machines use one agent id. The text does not say which is the clone, because the clone might have started before the original.
    */
   private void cloned(AgentMessage.IdClaimed second) {
     add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")
@@ -153,7 +153,7 @@ record RegionChecks(
 
   private void noAgent() {
     RegionId id = region.region();
-    // An added region without a store record has never had an agent.
+    // The first agent registers the region's store, so without a store no agent has run yet.
     if (RegionStore.of(state, id).isEmpty()
         && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
       add(ProblemCode.NO_AGENT, "%s waits for its first agent")

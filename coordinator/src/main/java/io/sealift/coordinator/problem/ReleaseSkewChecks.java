@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds sites and hosts with a Sealift release that does not fit the head office's. They are
- * grouped into few problems, because one upgrade can affect thirty machines at once.
+ * Finds sites and hosts whose Sealift software is too old or too new for the head office. One problem lists many machines, because a single upgrade can affect them all at once.
  */
 final class ReleaseSkewChecks {
   private static final int MOST_NAMED = 3;

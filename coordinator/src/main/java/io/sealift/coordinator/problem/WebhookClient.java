@@ -60,9 +60,9 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
       Pattern.compile("(https?://[^/?#@]{1,255})([/?][!-~]{0,2000})?");
 
   /**
-   * Creates a webhook record with its URL sealed.
+   * Creates a webhook record with a new id. The URL is a secret, so it is stored encrypted; only its scheme, host and port stay readable.
    *
-   * @throws RefusedException with {@code INVALID} unless it is an HTTP or HTTPS URL without user
+   * @throws RefusedException with {@code INVALID} unless the URL is an HTTP or HTTPS URL without user
    *     and password
    */
   public Webhook create(String url) {
@@ -157,7 +157,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         + Stream.concat(more, Stream.of("See sealift status.")).collect(joining(" "));
   }
 
-  /** Stops chats from turning untrusted host names such as "fix.example" into links. */
+  /** Inserts a zero-width space after each dot that precedes a letter, so that chat apps do not turn an untrusted host name such as "fix.example" into a link. */
   private static String withoutLinks(String text) {
     return text.replaceAll("\\.(?=\\p{L})", ".\u200b");
   }

@@ -80,8 +80,8 @@ public final class LiveAgents extends AgentRegistry {
             || known.values().stream()
                 .anyMatch(
                     other -> other.isGranted && other.message.agentId().equals(name.agentId()));
-    // Never grant the id to a machine that was already refused as a clone. The original machine has
-    // the newer store, and may only be disconnected.
+    // A claim with heldAt comes from a machine that was refused as a clone. Never grant it the id:
+    // the original machine has the newer store, and might only be disconnected.
     boolean isGranted = !isTaken && claim.heldAt().isEmpty();
     if (known.size() < MOST_OF_REGION) {
       known.put(claim.machine(), new Claim(claim, at, isGranted));
@@ -183,7 +183,7 @@ public final class LiveAgents extends AgentRegistry {
     return of(region).stream().anyMatch(heard -> heard.isAlive(now));
   }
 
-  /** Returns the agents of a region that were heard recently, ordered by id. */
+  /** Returns the region's agents that have sent a recent heartbeat, ordered by id. */
   public List<AgentRegistered> aliveIn(RegionId region, Instant now) {
     return of(region).stream()
         .filter(heard -> heard.isAlive(now))

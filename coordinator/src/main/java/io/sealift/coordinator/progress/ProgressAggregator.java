@@ -120,8 +120,7 @@ public final class ProgressAggregator {
   }
 
   /**
-   * Returns how many plain bytes of each disk of the target are finished. The values may be
-   * slightly too high.
+   * Returns the plain bytes copied so far for each disk of the target. The values can be slightly too high, because an unfinished segment counts with the most that any attempt has reported.
    */
   public synchronized Map<SnapshotId, Long> diskBytes(ClusterState state, TargetCopy target) {
     @Nullable Entry entry = entries.get(target.id());
@@ -205,7 +204,7 @@ public final class ProgressAggregator {
     return bytes;
   }
 
-  /** Whether an upload has probably lost its client. Only the display depends on this. */
+  /** Whether an upload's client has probably gone, because its reports or its progress have stopped. The result is only shown to users, and does not end the import. */
   public synchronized boolean isAbandoned(TargetCopy upload, Instant now) {
     @Nullable Entry entry = entries.get(upload.id());
     Instant closed = now.minus(UPLOAD_CLOSED);
@@ -215,7 +214,7 @@ public final class ProgressAggregator {
             || entry.movedAt.isBefore(now.minus(UPLOAD_STUCK)));
   }
 
-  /** Whether the task's latest attempt only repeats what an earlier one had done. */
+  /** Whether a retry of the task is still catching up: it has not yet copied more bytes than an earlier attempt had. */
   public synchronized boolean repeats(AgentTask task) {
     @Nullable Entry entry = entries.get(task.targetId());
     if (entry == null) {

@@ -40,8 +40,8 @@ public final class CatalogJsonMapper {
 
   public static KeyJson key(ClusterState state, RegionKey known) {
     KeyDescription key = known.description();
-    // Tell a region's service key from its default key by the description, which for these built-in
-    // keys holds the key reference.
+    // A region's two built-in keys, the service key and the default key, can be told apart only by
+    // their description, which holds the text of their KeyReference.
     KeyReference reference =
         !known.isOfRegion()
             ? KeyReference.of(key.keyId())

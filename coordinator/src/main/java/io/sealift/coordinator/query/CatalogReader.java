@@ -227,7 +227,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     if (image.source().isPresent()) {
       return ImageJson.Origin.COPY;
     }
-    // Tell the origins apart by creation time: an import creates the image together with its
+    // Only creation times tell IMPORT from SNAPSHOTS: an import creates the image together with its
     // snapshots, while an image made from existing snapshots is newer than they are.
     return image
         .disks(state)

@@ -25,9 +25,7 @@ public final class ClusterStateReplica {
   }
 
   /**
-   * Returns why this copy of the state is incomplete: it lacks journal records that only a newer
-   * release can read. Such a record may restrict an access right, and a missing entity must not be
-   * treated as deleted.
+   * Returns an error message if this replica lacks journal records that only a newer Sealift can read. It must then not serve requests: such a record might revoke a right, and its entity would look deleted.
    */
   public Optional<String> incomplete() {
     return incomplete;
@@ -66,7 +64,7 @@ public final class ClusterStateReplica {
     visitor.accept(state);
   }
 
-  /** The cluster's regions now, in order. */
+  /** Returns the cluster's current regions, sorted by name. */
   public Set<RegionId> regions() {
     return read(ClusterState::regions);
   }

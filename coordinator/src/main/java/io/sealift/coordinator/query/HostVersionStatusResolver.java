@@ -49,8 +49,8 @@ public final class HostVersionStatusResolver {
     if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
       return FollowerState.CURRENT;
     }
-    // The host counts as waiting, not as behind, if its region has no newer version than the host.
-    // The region's latest version may even be older, because a host does not downgrade to it.
+    // WAITING means that the host's region has nothing newer to offer. Hence "<=": the region's
+    // latest version can be older than the host's, and hosts do not downgrade to it.
     boolean hasAllItCan =
         has.flatMap(versions::find).isPresent()
             && versions.latestIn(host.report().region()).map(it -> it.version().number()).orElse(0)

@@ -272,7 +272,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             named.signatures(version), ruled.map(rule -> rule.copies().rule())));
   }
 
-  /** Explains why an old image is not deleted, or notes that it has expired in its region only. */
+  /** Returns a note for users: why an old image is kept, or that only this copy has expired. */
   private static Optional<String> retention(RetainedVersions kept, Image image) {
     ImageVersions named = kept.named();
     if (kept.in(image.region()).spared().contains(image.version())) {
@@ -340,7 +340,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         : Optional.empty();
   }
 
-  /** Reports a paused copy to the region as a blocker: a rule copies one version at a time. */
+  /** Returns "waits for a paused copy" if one blocks the region: rules copy one at a time. */
   private static Optional<Blocked> behindPaused(ImageVersions named, RegionId region) {
     return named
         .newestFirst()
@@ -376,7 +376,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             .sum();
     Optional<Long> total = image.isFinished() ? Optional.of(plainBytes) : Optional.empty();
     long sent = disks.stream().mapToLong(Snapshot::transferredBytes).sum();
-    // For an image that a rebuild has found, neither the job nor the transferred bytes are known.
+    // A count of 0 can mean "unknown": an image that a rebuild found has no job and no count.
     boolean isKnown =
         sent > 0
             || disks.stream().anyMatch(disk -> disk.base().isPresent())

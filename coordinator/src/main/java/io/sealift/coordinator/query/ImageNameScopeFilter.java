@@ -64,8 +64,8 @@ public record ImageNameScopeFilter(AccessScope scope) {
         whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
   }
 
-  // Calls the full constructor on purpose: a new field then breaks the build here, instead of
-  // leaking to scoped access keys.
+  // Hides the ids, key and remedy of a copy outside the scope. Uses the full constructor, so that a
+  // new field breaks the build here instead of leaking to scoped access keys.
   private VersionCopy part(VersionCopy whole) {
     return scope.covers(whole.region())
         ? whole

@@ -81,8 +81,7 @@ public record JobQuery(
 
   /**
    * Returns the matching jobs, newest first. Filtering by region or search text scans all jobs of
-   * the account. For {@code PAUSED}, this method returns all running jobs, which the caller must
-   * filter.
+   * the account. The index counts paused jobs as running, so for {@code PAUSED} this returns all running jobs, and the caller must pick the paused ones.
    */
   List<CopyJob> select(JobIndex index, AccountId caller) {
     List<JobState> states =

@@ -47,8 +47,8 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_UNSENT = 10_000;
 
-  // How far back the nonce topic is read at startup: twice the allowed age of a signature, which
-  // may also be dated ahead, plus clock skew.
+  // How far back nonces are read at startup. A request is valid from WINDOW before its timestamp
+  // to WINDOW after it, so it can be replayed for two windows. The rest allows for clock skew.
   private static final Duration STILL_COUNTS = Authenticator.WINDOW.multipliedBy(2).plusMinutes(5);
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
@@ -103,7 +103,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     reader.recreated(topic);
   }
 
-  /** Returns why nonces can no longer be read, if that is so. */
+  /** Returns an error message if the reader of the nonce topic has failed. Empty while it works. */
   public Optional<String> failure() {
     return reader.failure().map(problem -> "nonces cannot be read: " + problem.getMessage());
   }

@@ -32,8 +32,7 @@ public record AccessKeyImportsAndHolds(ClusterState state, AccountId account, St
   }
 
   /**
-   * Returns the version or hold records that must be updated when the access key is enabled or
-   * disabled.
+   * Returns the records that change with the access key. Enabling it marks its imported versions as trusted. Disabling it passes its holds to the successor key or, without one, marks its versions as untrusted.
    */
   Stream<? extends Entity> after(ChangeAccessKey request) {
     return switch (request.change()) {
@@ -61,8 +60,7 @@ public record AccessKeyImportsAndHolds(ClusterState state, AccountId account, St
   }
 
   /**
-   * Marks a version as untrusted, and drops the checksum of its imported file. A forged checksum
-   * would make an honest import of that file skip its download.
+   * Marks a version as untrusted, and drops the checksum of its imported file. An import skips a file if a version already has its checksum, so a thief could have recorded a real file's checksum to pass off other content as that file.
    */
   private static Version distrusted(Version version) {
     return version

@@ -108,8 +108,8 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
           "account %s is read-only, so its keys cannot %s"
               .formatted(account.accountId(), scope.allow().name().toLowerCase(Locale.ROOT)));
     }
-    // Require a seed key to list its regions and images. Otherwise its holder could claim to seed
-    // any version anywhere, and a repair would then deliver the real data there.
+    // A seed key must list its regions and images. Otherwise its holder could fake an upload of any
+    // version to a region that they control, and a repair would then send them the real data.
     if (scope.onlySeeds() && (scope.regions().isEmpty() || scope.images().isEmpty())) {
       throw RefusedException.invalid("allow", "a seed key must name its regions and its images");
     }

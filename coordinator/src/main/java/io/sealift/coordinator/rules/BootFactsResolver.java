@@ -23,7 +23,7 @@ final class BootFactsResolver {
   private final Traits typed;
   private final BootFindings found;
 
-  /** The traits of a new version, and a notice that lists the inherited or detected ones. */
+  /** A new version's boot mode, architecture and platform. The notice tells the user which of them were inherited from the previous version or detected in the files. */
   record Resolution(Traits traits, Optional<String> notice) {}
 
   BootFactsResolver(ImportRequest request) {
@@ -60,8 +60,7 @@ final class BootFactsResolver {
   }
 
   /**
-   * Returns a notice that lists the boot facts which a resumed import keeps from its first run.
-   * Refuses the import if its files contradict those facts.
+   * Checks a request that resumes an interrupted import, which has the boot facts {@code running}. Refuses the request if its files contradict them. Returns a notice for the user if facts that the request omits still apply, such as {@code web:7 keeps from its first run: boot mode UEFI}.
    */
   Optional<String> continuing(BootFacts running) {
     refuse(objection(running));

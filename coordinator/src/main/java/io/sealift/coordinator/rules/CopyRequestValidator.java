@@ -264,8 +264,8 @@ public final class CopyRequestValidator {
             version,
             version.flatMap(id -> versions.existing(field, id, region, fitting)));
     if (source.image().isPresent() && !target.isPresent()) {
-      // A copy within the region must differ from its source. Another name is enough, except in the
-      // ECS interface.
+      // A copy within one region must set "encrypt", or it would only duplicate its source. A copy
+      // under another name is exempt, except in the ECS API (ALWAYS_NEW_IMAGE).
       boolean needsReason =
           options.contains(CopyOption.ALWAYS_NEW_IMAGE)
               || version.equals(source.image().map(image -> image.image().version()));

@@ -11,10 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An image that an account may copy: its own, or one that is shared with it. All interfaces use
- * these rules.
+ * An image that an account may copy: its own, or one that is shared with it. All APIs use its methods to decide whether a copy is allowed.
  *
- * @param relation why the account sees the image
+ * @param relation whether the account owns the image or has it through a share
  */
 public record CopySource(Image image, Relation relation, ImageStatus status) {
   public static Optional<CopySource> find(

@@ -21,12 +21,12 @@ import java.util.Set;
  * Decides which name and version number a copied image gets. A region may have only one image of
  * each version.
  *
- * @param targets all target regions of the request, which get the same number
+ * @param targets all target regions of the request; the copies in them get the same version number
  */
 record CopyVersionResolver(
     ClusterState state, AccountId account, Set<CopyOption> options, List<RegionId> targets) {
 
-  /** Returns the version that a copy gets. Empty if it has no name. */
+  /** Returns the name and number of the copy of {@code source}, such as {@code web:7}. Empty if the copy stays unnamed, which happens with {@code ALWAYS_NEW_IMAGE} and no {@code name}. */
   Optional<VersionId> of(String field, Image source, Optional<String> name, RegionId region) {
     boolean isOwn = source.account().equals(account);
     String sourceName = source.version().nameId().name();

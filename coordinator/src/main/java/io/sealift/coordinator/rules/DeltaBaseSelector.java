@@ -51,9 +51,9 @@ public record DeltaBaseSelector(ClusterState state) {
   /**
    * A disk that a region will receive.
    *
-   * @param versions the versions of the copy and then of its source; none for a single snapshot
+   * @param versions the version that the copy will have, followed by the version that it is copied from; empty when copying a snapshot without its image
    * @param position the disk's position in the image
-   * @param content the disk, or another one with the same plain bytes
+   * @param content any snapshot with the incoming data; its digest and sketch are compared with those of the candidate bases
    * @param senderMayRead whether the sender may learn the content of a candidate base
    */
   private record IncomingDisk(
@@ -89,7 +89,7 @@ public record DeltaBaseSelector(ClusterState state) {
 
   /**
    * Whether the access key that imported the source version may read this disk in some region.
-   * Empty if the version has no recorded importer.
+   * The source version is the last of {@code versions}. Empty if the journal does not say which access key imported it.
    */
   private Optional<Boolean> importerMayRead(
       AccountId account, List<VersionId> versions, Snapshot disk) {
@@ -117,7 +117,7 @@ public record DeltaBaseSelector(ClusterState state) {
    */
   public Optional<SnapshotId> ofImport(
       TargetCopy target, int position, Snapshot imported, Predicate<Image> isInScope) {
-    // The base must not be another account's image, because a ticket could outlive the share.
+    // Exclude other accounts' images: the upload's ticket could still work after the share ends.
     Predicate<Snapshot> mayRead =
         other ->
             other.account().equals(target.account())
@@ -180,9 +180,7 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Returns the sending region's own copy of the target's base {@code disk}, if the patch may use
-   * all of that disk. Prefers the base that the source itself was copied with, because a hub has
-   * cached that patch.
+   * Returns the snapshot against which the sending region computes the patch: its own copy of {@code disk}, the older version that the target has. Empty if there is no such copy, or if {@link #maySearch} forbids its use. Prefers the snapshot that was the base when the sender received {@code source}, because a hub still has that patch in its cache.
    */
   public Optional<SnapshotId> atSender(TargetCopy target, SourceSnapshot source, Snapshot disk) {
     Optional<SnapshotId> own = state.snapshot(source.snapshotId()).flatMap(Snapshot::base);
@@ -196,9 +194,7 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Whether a patch may use all of this disk as its base without leaking data. This requires that
-   * the sending region has a copy of the disk, and that the source's importer, if any, may read the
-   * disk.
+   * Whether the sender may search all of {@code disk} for data to reuse in a patch. This reveals content of {@code disk} to the sending region, and through the patch's size to whoever imported the copied version. So that region must already have the disk, and the importer, if known, must be allowed to read it.
    */
   private boolean maySearch(TargetCopy target, RegionId sender, Snapshot disk) {
     return maySearch(target.account(), versions(target), sender, disk);
@@ -287,8 +283,7 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Estimates the fraction of the disk's data that the other disk contains. The other's sketch is
-   * capped at its stored size, so that a forged sketch cannot claim more.
+   * Estimates which fraction (0 to 1) of {@code disk} is also in {@code other}, by comparing their sketches. Empty if either has none. An importer can forge a sketch, so that of {@code other} counts for no more pages than the snapshot really holds.
    */
   private Optional<Double> share(IncomingDisk disk, Snapshot other) {
     long pages = state.segments().plainBytes(other.snapshotId()) / PageHasher.BYTES + 1;
@@ -305,8 +300,7 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Returns the target region's disks of the same name, by distance from this version. Of two
-   * versions that are equally near, the older one is first.
+   * Returns the corresponding disk of the name's versions in the target region, the nearest version first, and on a tie the older one. For {@code web:7}, the order is 7, 6, 8, 5, 9.
    */
   private Stream<Snapshot> nearest(IncomingDisk disk, VersionId version) {
     ImageVersions named = new ImageVersions(state, version.nameId());

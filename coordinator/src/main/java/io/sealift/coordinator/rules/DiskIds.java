@@ -6,15 +6,14 @@ import io.sealift.model.SnapshotId;
 import java.util.Optional;
 
 /**
- * The ids of imported disks. A disk exists as long as the snapshot that it was imported into. Its
- * id is derived from that snapshot's id.
+ * Converts between snapshot ids and the disk ids of the ECS API. Disks have no records of their own: each imported snapshot is also shown as a disk, with its id's prefix replaced by {@code d-}.
  */
 public final class DiskIds {
   private static final String PREFIX = "d-";
 
   private DiskIds() {}
 
-  /** Returns the id of the imported disk that the snapshot belongs to, if there is one. */
+  /** Returns the ECS disk id for an imported snapshot, or for one that {@code CreateSnapshot} took of such a disk. Empty for other copies. */
   public static Optional<String> of(ClusterState state, Snapshot snapshot) {
     if (isImported(snapshot)) {
       return Optional.of(id(snapshot.snapshotId()));
@@ -22,7 +21,7 @@ public final class DiskIds {
     return state.snapshots().takenOf(snapshot).map(DiskIds::id);
   }
 
-  /** Returns the snapshot that a disk was imported into. */
+  /** Resolves a disk id of the ECS API to the account's imported snapshot, which has the same id apart from the prefix. Empty if there is none. */
   static Optional<Snapshot> find(AccountScopedLookup owned, String diskId) {
     return diskId.startsWith(PREFIX)
         ? owned

@@ -49,8 +49,8 @@ public final class HoldValidator {
       ClusterState state, Image image, CatalogCommand.AddHold request) {
     requireText("host", request.host(), MAX_HOST_CHARACTERS);
     requireText("path", request.path(), MAX_PATH_CHARACTERS);
-    // Allow a hold on an unfinished copy only if the copy is running or already has holds. A first
-    // hold on a failed copy would give the caller access to the copy's source again.
+    // A hold on an unfinished copy lets the caller read the copy's source. So the copy must still
+    // run or already have holds; otherwise a hold would revive access that ended with its failure.
     boolean readsSource =
         image.source().isPresent()
             && (image.isBeingCreated() || !Hold.on(state, image.imageId()).isEmpty());

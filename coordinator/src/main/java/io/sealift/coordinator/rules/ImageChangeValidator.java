@@ -236,7 +236,7 @@ public final class ImageChangeValidator {
   }
 
   /**
-   * Returns the account with this name.
+   * Resolves the name of an account that {@code owner} wants to share an image with.
    *
    * @throws RefusedException with {@code NO_SUCH_ACCOUNT}, or with {@code OWN_ACCOUNT} if it is the
    *     owner

@@ -195,8 +195,8 @@ public final class ImportVersionMatcher {
                     .filter(named::isUsable)
                     .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
                     .anyMatch(image -> isBuildOf(image, wanted)))
-        // Prefer a version that the region has, then the oldest. A later duplicate may have a
-        // forged digest, and seeding it would let its region get the real data through a repair.
+        // Prefer a version that the region has, then the oldest. A newer one might only claim this
+        // digest. If we seeded it, a repair would send the real data to the forger's region.
         .min(
             Comparator.<VersionId, Boolean>comparing(
                     version -> named.in(version, region).filter(Image::isFinished).isEmpty())
@@ -240,7 +240,7 @@ public final class ImportVersionMatcher {
     return image.isBeingCreated() && image.onlyClaimsDigest();
   }
 
-  /** Whether the request can resume this import. For a seed, the label and file may differ. */
+  /** Whether region, key, label and file match this upload. A seed needs only the first two. */
   private boolean canContinue(Image image, Optional<SeedImport> seed) {
     Version version = Version.of(state, image.version());
     boolean fills = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
@@ -372,7 +372,7 @@ public final class ImportVersionMatcher {
         named.signatures(version).map(PublisherSignature::signer).toList());
   }
 
-  /** Converts the verdict to the API's response, leaving the fields about the job empty. */
+  /** Converts the match to the API's response. The caller adds the job, if it starts one. */
   public ImportAnswer answer(ImportVersionMatch verdict) {
     return new ImportAnswer(
         OpenEnum.of(verdict.outcome()),

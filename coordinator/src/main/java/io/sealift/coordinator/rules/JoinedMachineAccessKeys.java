@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code pull} keys that machines get when they join a region. They are disabled when the
+ * Manages the read-only ({@code pull}) access keys that machines get when they join a region. They are disabled when the
  * region is removed or its machine is replaced.
  */
 public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
@@ -50,8 +50,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Infers the account from the joined machines' access keys. This fallback is needed because
-   * Sealift 0.1.0 dropped the join tokens during a restore.
+   * Returns the account that owns the access keys of the region's joined machines; empty unless there is exactly one. Normally the last join token names this account, but Sealift 0.1.0 dropped the tokens during a restore.
    */
   private Optional<AccountId> accountOfKeys() {
     // If the region's machine was replaced, include disabled access keys, because the replacement
@@ -101,7 +100,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
 
   /**
    * Gives a joining machine a {@code pull} access key, reusing its earlier key if that key belongs to this region, is enabled, and expires no sooner than a new one would. The machine need not prove that it owns the earlier key, because no secret is
-   * returned for it. The result's subject is the key's id.
+   * returned for it. The id of the new or reused key is returned in {@link CatalogChange#subject}.
    *
    * @param expiresAt the new key's expiry, taken from the access key that created the join token
    */

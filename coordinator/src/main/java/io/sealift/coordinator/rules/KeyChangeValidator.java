@@ -146,7 +146,7 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
     if (key.state() == KeyState.PENDING_DELETION) {
       throw new RefusedException(RefusalReason.KEY_PENDING_DELETION, "keyId");
     }
-    // Another change must not be running, because it may schedule the key's deletion.
+    // A running change might schedule the key's deletion, which the check above cannot see yet.
     requireNoRunningChange(state, key.keyId());
     KeyAttributes old = KeyAttributes.of(state, key.keyId());
     return CatalogChange.of(

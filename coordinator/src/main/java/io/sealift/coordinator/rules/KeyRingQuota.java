@@ -20,8 +20,7 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   private static final int MAX_CHARACTERS = 131_072;
 
   /**
-   * The maximum size of one account's keys in the key ring file. It is limited because a key ring
-   * backup holds only 540 KiB. The next two constants estimate the sizes in that file.
+   * The most bytes that one account's keys may take in the key ring file, because a backup of that file holds only 540 KiB. Usage is estimated with {@link #KEY_BYTES} per key and {@link #VERSION_BYTES} per key version.
    */
   private static final int MAX_BYTES = 400 << 10;
 

@@ -74,7 +74,7 @@ public record ReplicationPlanner(
   /** A running job is creating the region's image. */
   public record Running() implements ReplicaStatus {}
 
-  /** A copy can start, unless the region has no agent or is busy with another version. */
+  /** The region lacks the version, and {@code plan} is a validated copy of it. The caller must still check that the region has a running agent, and is not busy with another version. */
   public record ReadyToStart(CopyPlan plan, int tries) implements ReplicaStatus {}
 
   /**
@@ -98,8 +98,7 @@ public record ReplicationPlanner(
   }
 
   /**
-   * Returns the regions that cannot get the version until a user acts, each with the reason, in the
-   * given order.
+   * Returns the regions that cannot get the version until a user acts, each with the reason, sorted by region id.
    */
   public Map<RegionId, Blocked> stuckRegions(VersionId version, List<RegionId> regions) {
     Map<RegionId, Blocked> stuck = new TreeMap<>();
@@ -263,8 +262,7 @@ public record ReplicationPlanner(
   }
 
   /**
-   * Returns the sources that the region may read. A source with a closed link, or one that has sent
-   * wrong bytes to the region, is returned only if there is no other.
+   * Returns the version's images that the region may copy directly, without a hub in between. Images that the region cannot connect to, or that have sent it data with a wrong digest, are returned only if there are no others.
    */
   public List<Image> sources(VersionId version, RegionId region) {
     List<Image> allowed =

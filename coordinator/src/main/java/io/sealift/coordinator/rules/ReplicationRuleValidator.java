@@ -193,7 +193,7 @@ public record ReplicationRuleValidator(
       RegionId region =
           RequestFieldValidator.region(field + ".region", wanted.get(i).region(), state.regions());
       KeyReference before = old.keyIn(region);
-      // A key that the rule already has is accepted even while it is disabled.
+      // Validate only a changed encryption key, so that a rule with a disabled key stays editable.
       KeyReference key =
           wanted
               .get(i)

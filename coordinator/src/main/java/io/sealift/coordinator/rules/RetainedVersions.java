@@ -197,11 +197,9 @@ public record RetainedVersions(
   }
 
   /**
-   * Whether this image is newer than everything usable that its region has of the same name.
-   *
-   * <p>A released image is compared only with released versions. For an unreleased image, the
-   * result is false unless the replication rule covers the region. It is always false for a
-   * withdrawn or unsigned version.
+   * Whether the image's region has no usable image of a newer version of the same name. If this image is released, only newer released versions count.
+ *
+ * <p>Always false if the image is withdrawn or unsigned, or if it is unreleased and its region is outside the replication rule.
    */
   public static boolean advancesRegion(ImageVersions named, Image image) {
     Version own = Version.of(named.state(), image.version());

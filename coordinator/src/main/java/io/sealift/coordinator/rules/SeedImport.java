@@ -36,9 +36,8 @@ public record SeedImport(Image original, Optional<Image> replaced) {
             .isPresent()) {
       return Optional.empty();
     }
-    // Allow the seed only if the region is due to get the version anyway, or the access key may
-    // read it. Otherwise an importer could claim the digest, and obtain the real data through a
-    // repair.
+    // Allow the seed only if the region will get the version anyway, or the access key may read it.
+    // Otherwise someone could fake the upload, and a repair would then send them the real data.
     boolean isWanted =
         here.filter(Image::isBeingCreated).isPresent()
             || named
@@ -65,11 +64,9 @@ public record SeedImport(Image original, Optional<Image> replaced) {
   }
 
   /**
-   * Returns the region's old image if it can be deleted as soon as the seed import starts.
-   *
-   * <p>A lost image must stay until the import completes if the version has no usable image
-   * elsewhere. Without it, cancelling the import could delete the version, its signatures and its
-   * replication rule.
+   * Returns the image that this seed replaces, if it can be deleted at the start of the import instead of at its end.
+ *
+ * <p>Empty for a lost image if the version has no available image elsewhere. If the lost image were already deleted, cancelling the import could leave the version without any image. That would delete the version, its signatures and its replication rule.
    */
   public Optional<Image> replacedAtOnce() {
     return replaced.filter(old -> !old.isFinished() || original.status() == ImageStatus.AVAILABLE);

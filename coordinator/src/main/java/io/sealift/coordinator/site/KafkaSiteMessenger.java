@@ -30,7 +30,7 @@ import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link ViewPublisher} and the roll calls, and writes their messages to Kafka. */
+/** Sends the coordinator's messages to the sites through Kafka. Periodically runs the {@link ViewPublisher}, and sends the roll calls that wake idle agents. */
 public final class KafkaSiteMessenger implements ViewPublisher.StateSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaSiteMessenger.class);
   private static final Duration STEP = Duration.ofMillis(50);

@@ -69,8 +69,7 @@ public record ClockReading(
   }
 
   /**
-   * Returns {@code now}, clamped to limit the effect of clock jumps. The result is no earlier than
-   * the journal's last trusted time, and at most two {@link #INTERVAL}s after it.
+   * Returns the current time in a form that is safe for deletions even if the wall clock has just jumped. This is {@code now}, clamped between the journal's last trusted clock reading and two {@link #INTERVAL}s after it.
    */
   public static Instant confirmed(EntityLookup state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
@@ -79,14 +78,13 @@ public record ClockReading(
   }
 
   /**
-   * Returns the size of the clock jump that is not yet trusted: the wall-clock time minus the
-   * trusted time.
+   * Returns how far the wall clock has recently jumped, positive for forward. Zero once the engine has run long enough to accept the new time as correct.
    */
   public Duration jump() {
     return Duration.between(confirmed, wallClock);
   }
 
-  /** Converts an {@code EngineClock} to wall-clock time, for display. */
+  /** Converts a time of the {@code EngineClock}, which stops while no engine runs, to wall-clock time for display. */
   public static Instant timeOfDay(EntityLookup state, Instant time) {
     return of(state)
         .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))

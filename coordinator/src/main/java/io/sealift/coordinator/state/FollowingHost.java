@@ -42,8 +42,7 @@ public record FollowingHost(
   }
 
   /**
-   * Returns the {@code image follow} command that sets a new machine up like this host. It has
-   * placeholders for the options that a report does not contain.
+   * Returns a suggested {@code image follow} command for a machine that replaces this host. Values that the host did not report are placeholders, as in {@code web --into proxmox:STORAGE}.
    */
   public Remedy followCommand() {
     String kind = report.entry().substring(report.entry().lastIndexOf('-') + 1);
@@ -67,9 +66,7 @@ public record FollowingHost(
   }
 
   /**
-   * Returns the reference time for computing the age of this host's report, in {@code EngineClock}.
-   * If the host's site is offline, this is when it went offline. Otherwise it is the engine's last
-   * clock reading.
+   * Returns the time until which a newer report from this host could have arrived: when its site went offline, or else the engine's last clock reading. The report's age is measured up to this {@code EngineClock} time, so that a site's outage does not make the host look silent.
    */
   public Instant knownUntil(EntityLookup state) {
     return RegionAbsence.of(state, report.region())

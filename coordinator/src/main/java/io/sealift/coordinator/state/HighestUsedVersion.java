@@ -3,9 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
- * The highest version number known to be in use for an image name, based on proof from a site after
- * a restore. New versions get higher numbers. Unlike {@link ImageNameRecord#deletedUpTo}, it covers
- * versions that were not deleted and may still be recovered.
+ * Prevents the reuse of version numbers that were assigned after the restored backup was made. Holds the highest number of an image name that a site has proved to exist; new versions get higher numbers. Unlike {@link ImageNameRecord#deletedUpTo}, it does not mark versions as deleted, so they can still be recovered.
  */
 @JsonTypeName("used-number")
 public record HighestUsedVersion(ImageNameId id, int number) implements Entity {

@@ -76,7 +76,7 @@ public record Image(
         || status == ImageStatus.LOST;
   }
 
-  /** Names the image in a report for administrators. */
+  /** Returns {@code image ID (VERSION) of account ACCOUNT}, for reports to administrators. */
   public String describe() {
     return "image %s (%s) of account %s".formatted(imageId, version, account);
   }

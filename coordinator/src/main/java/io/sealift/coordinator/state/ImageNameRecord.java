@@ -42,7 +42,8 @@ public record ImageNameRecord(
    * Counts the releases and withdrawals of an image name, so that hosts can detect a replayed old
    * decision. See {@link VersionWithdrawalHistory}.
    *
-   * @param sequence grows with each release, and when a release is taken back
+   * @param sequence grows with each release or withdrawal
+ * @param takenBackUpTo the highest version number that hosts must roll back from; 0 if there is none
    */
   public record DecisionCounter(long sequence, int takenBackUpTo) {
     public static final DecisionCounter NOTHING = new DecisionCounter(0, 0);
@@ -70,8 +71,7 @@ public record ImageNameRecord(
   }
 
   /**
-   * Returns a copy with the sequence number advanced for a release or withdrawal. The number is at
-   * least the current epoch second, so that it is not reused if Kafka's data is rolled back.
+   * Returns a copy that counts one more release or withdrawal, so that hosts can tell newer decisions from older ones. The counter rises at least to the current Unix time in seconds, so that no value is used twice even if Kafka's data is rolled back.
    *
    * @param takenBack the number of the version that hosts must roll back from; 0 if there is none
    */

@@ -6,9 +6,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Decides the status of an image. The journal records only what happened to the image's own data.
- * The other statuses follow from its region, key and profile, so that a disabled key or a lost
- * store does not rewrite every image.
+ * Computes the status that users see for an image. The journal stores only the state of the image's own data, such as {@code DAMAGED}. Statuses such as {@code UNREACHABLE}, {@code KEY_DISABLED} and {@code DEPRECATED} are derived from its region, key and attributes. So disabling a key or losing a store needs no update of every image's record.
  */
 public final class ImageStatusResolver {
   /**

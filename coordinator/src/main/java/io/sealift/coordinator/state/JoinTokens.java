@@ -20,10 +20,10 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
    * The stored record of one join token.
    *
    * @param id the SHA-256 of the token
-   * @param createdWith the access key of the administrator
+   * @param createdWith the id of the access key with which the administrator created the token
    * @param usedBy the SHA-256 of the public key of the machine that has used the token
-   * @param imagesOf the account of the machine's login; empty for no login
-   * @param accessKeyId the key of that login, after the token's use
+   * @param imagesOf the account in which the joining machine gets an access key to read images; empty if it gets none
+ * @param accessKeyId the id of that access key, once the token has been used
    */
   public record Token(
       String id,
@@ -64,8 +64,7 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
   }
 
   /**
-   * Invalidates all tokens. The newest is kept without its id, because its account is the default
-   * for the next token.
+   * Returns a copy in which no join token works. The newest token stays, expired and with a blank id, only to remember {@code imagesOf}: by default, the next token gives access to the same account's images.
    */
   public JoinTokens voided() {
     return with(

@@ -61,7 +61,7 @@ public record Operation(
         Optional.empty());
   }
 
-  /** Whether this operation is a verification. Verifications take long, so they wait in a queue. */
+  /** Whether this operation reads a whole image, which only a verification does. That takes long, so such operations are queued instead of starting at once. */
   public boolean readsImage() {
     return kind instanceof Verification;
   }
@@ -93,7 +93,7 @@ public record Operation(
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
   public sealed interface Kind {}
 
-  /** Create or change a key. */
+  /** An operation that creates or changes an encryption key in a region's key service. */
   public record KeyChange(
       KeyAction action,
       KeyId keyId,
@@ -103,7 +103,7 @@ public record Operation(
       implements Kind {}
 
   /**
-   * Decrypt and check every block of an image.
+   * An operation that decrypts and checks every block of an image.
    *
    * @param startedAt when the verification started; empty while it waits in the queue
    */
@@ -115,15 +115,14 @@ public record Operation(
   }
 
   /**
-   * Compare the catalogue of a region with its store and key ring, and correct it.
+   * An operation that corrects the journal's records of a region from the region's store and key ring.
    *
    * @param newer the snapshots that were committed during the rebuild, and so may be missing from
    *     the agent's listing
    * @param automatic whether the engine started this rebuild because a previously unusable key
    *     became usable
-   * @param adopt the unsigned entries that the administrator adopts, and that were not found yet
-   * @param foundUnsigned whether the rebuild has skipped an unsigned entry that an administrator
-   *     could adopt
+   * @param adopt the ids of catalogue entries that the administrator accepts although no coordinator has signed them; an id is removed once its entry is found in a manifest
+ * @param foundUnsigned whether the rebuild has skipped an unsigned entry because {@code adopt} did not list it
    */
   @RecordBuilder
   public record Rebuild(
@@ -145,7 +144,7 @@ public record Operation(
   }
 
   /**
-   * Replace a region's lost store with another one.
+   * An operation that replaces a region's lost store with another one.
    *
    * @param lines the names of the lost images, up to a limit
    */
@@ -155,7 +154,7 @@ public record Operation(
     }
   }
 
-  /** Whether an operation makes its changes, or only reports them. */
+  /** Whether an operation applies its changes ({@code ADD}), or is a dry run that only reports them ({@code TELL}). */
   public enum Effect {
     ADD,
     TELL

@@ -18,8 +18,7 @@ public record RateLimit(long bytesPerSecond) {
   }
 
   /**
-   * Returns the rate for each agent. At a low rate, fewer agents share the limit, because not all
-   * of them work on the target.
+   * Returns each agent's share of the limit, in bytes per second. If the limit allows fewer concurrent segments than there are agents, it is divided by the number of segments, because the other agents have nothing to copy.
    */
   public long shareOf(int agents) {
     return bytesPerSecond / Math.max(1, Math.min(agents, segmentsAtOnce()));

@@ -34,7 +34,7 @@ public record RebuildProgress(
       new RebuildProgress(
           Optional.empty(), 0, 0, 0, new LostSnapshots(0, List.of()), 0, List.of(), 0);
 
-  // The whole tally is journaled again with each page of the report, so it must stay small.
+  // Keeps this record small: it is rewritten to the journal for each batch that an agent reports.
   private static final int MAX_LINES = 1_000;
 
   public RebuildProgress {

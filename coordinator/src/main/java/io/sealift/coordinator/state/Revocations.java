@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * are merged, the later entry for each object wins, so the order in which sites answer does not
  * matter.
  *
- * @param name empty for the list of the access keys
- * @param entries at most one for each subject, the newest first
+ * @param name the image name that the list is about; empty for the list of access keys
+ * @param entries at most one for each access key, share or build, the newest first
  */
 public record Revocations(Optional<ImageNameId> name, List<Entry> entries) implements Entity {
   public static final String KIND = "revocations/";

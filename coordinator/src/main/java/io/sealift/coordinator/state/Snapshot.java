@@ -64,14 +64,13 @@ public record Snapshot(
     return KIND + snapshotId;
   }
 
-  /** Returns the part of the snapshot that agents need for their work. */
+  /** Returns the fields that agents get in their tasks: id, geometry, digest, compression and source. */
   public SnapshotPlan plan() {
     return new SnapshotPlan(snapshotId, geometry, digest, compressed, source);
   }
 
   /**
-   * Returns a verification range that covers the whole snapshot, or empty if the snapshot is not
-   * committed yet.
+   * Returns the range of segments that an agent must check to verify the whole snapshot. Empty until the snapshot's manifest is written.
    */
   public Optional<SnapshotVerificationRange> wholeCheck() {
     return committed.map(data -> SnapshotVerificationRange.of(data, digest));
@@ -129,7 +128,7 @@ public record Snapshot(
     return status == Status.LOST;
   }
 
-  /** Progress of the snapshot. Only an available one can be used. */
+  /** The lifecycle state of a snapshot. Only {@code AVAILABLE} means complete and intact. */
   public enum Status {
     CREATING,
     AVAILABLE,

@@ -16,8 +16,7 @@ public sealed interface SuspendedRight extends Entity {
   AccountId account();
 
   /**
-   * The name for administrators: the id of an access key, {@code region:NAME}, or {@code
-   * IMAGE:ACCOUNT}.
+   * Returns how this right is shown to administrators: the id for an access key, {@code region:NAME} for a region, or {@code IMAGE:ACCOUNT} for a share.
    */
   String name();
 
@@ -70,8 +69,7 @@ public sealed interface SuspendedRight extends Entity {
   }
 
   /**
-   * A region that an administrator added, and that is suspended after a restore. Missing Kafka ACLs
-   * for its agents are not created until the restore is confirmed.
+   * A region from the backup that an administrator had added, and might have removed since. Until the restore is confirmed, no Kafka ACLs are created for its agents, so a removed region does not regain access.
    */
   @JsonTypeName("suspended-region")
   record SuspendedRegion(RegionId region) implements SuspendedRight {

@@ -134,7 +134,7 @@ public final class AttemptContext implements StopSignal {
     afterReport.run();
   }
 
-  /** Runs this action when the next report is durable. */
+  /** Sets the action to run once Kafka has acknowledged the next {@link #publish}. Replaces any earlier action. */
   public void afterReport(Runnable action) {
     afterReport = action;
   }

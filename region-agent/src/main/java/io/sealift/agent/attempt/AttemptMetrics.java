@@ -66,8 +66,9 @@ public final class AttemptMetrics {
   }
 
   /**
-   * Adds a finished segment's data bytes to the byte counter tagged {@code path}, and its all-zero
-   * blocks to the counter tagged {@code zero}.
+   * Counts a finished segment in the metric of processed bytes. All-zero blocks are counted separately, under the tag value {@code zero}.
+ *
+ * @param path the tag value for the other blocks, which says how they arrived, such as {@code copied}
    */
   public void written(String path, SegmentReceipt receipt, SnapshotGeometry geometry) {
     bytes(path).increment((double) receipt.plainBytes());

@@ -14,9 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A fair semaphore that limits how many attempts run at once. A fixed number of rate-limited
- * attempts may run without using a slot. Hung attempts that were given up use none either. A job's
- * limit may change while its attempts hold slots. Slots are granted in the order of the requests.
+ * A fair semaphore that limits how many attempts run at once. Two kinds of attempts do not count: hung ones that were abandoned, and up to {@code mostBeside} attempts of jobs with a bandwidth limit, which mostly wait. So setting or removing a running job's bandwidth limit can change the number of free slots. Slots are granted in the order of the requests.
  * Safe for use by many threads.
  */
 public final class CopySlots {
@@ -44,8 +42,7 @@ public final class CopySlots {
   }
 
   /**
-   * Returns the number of free slots. It can be negative after a job's rate limit was removed,
-   * because that job's running attempts then start to use slots.
+   * Returns the number of free slots. It can be negative: attempts of a rate-limited job can run without a slot, but count as soon as the rate limit is removed.
    */
   public synchronized int free() {
     long beside = working().filter(isLimited).limit(mostBeside).count();
@@ -56,7 +53,7 @@ public final class CopySlots {
     return holders.stream().filter(holder -> !holder.attempt().isGivenUp()).map(Holder::job);
   }
 
-  /** Returns the number of all attempts, with and without a rate limit. */
+  /** Returns the number of running attempts, including rate-limited ones that use no slot. Abandoned hung attempts do not count. */
   public synchronized int held() {
     return (int) working().count();
   }

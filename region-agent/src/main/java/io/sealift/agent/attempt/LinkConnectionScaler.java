@@ -71,7 +71,7 @@ public final class LinkConnectionScaler {
     return used;
   }
 
-  /** Counts the first connection of an attempt, which is always allowed. */
+  /** Registers an attempt that starts to download, and counts its first connection, which no limit applies to. {@code nanos} is the current time. */
   public synchronized void begin(CopyJobId job, AttemptId attempt, long nanos) {
     if (used == 0) {
       measureFrom(nanos);
@@ -95,8 +95,7 @@ public final class LinkConnectionScaler {
 
   /**
    * Reserves an extra connection for the attempt if the link needs one, and returns whether it did.
-   * Only a job's oldest attempt gets extra connections, so that the job's attempts end at different
-   * times and the link is never idle.
+   * Only a job's oldest attempt gets extra connections. With equal shares, all its attempts would end together, and the link would be idle until the next ones start.
    */
   public synchronized boolean add(AttemptId attempt) {
     CopyJobId job = eager.get(attempt);

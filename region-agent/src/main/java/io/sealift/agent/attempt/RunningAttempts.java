@@ -71,8 +71,8 @@ public final class RunningAttempts {
   /**
    * Registers a running attempt. Must be called on the attempt's thread.
    *
-   * @param base the older version that the attempt reads
-   * @param freeSlot called if the attempt is given up
+   * @param base the snapshot of an older version from which the attempt reuses data
+   * @param freeSlot frees the attempt's slot; called if {@link #watch} finds that the attempt hangs
    */
   public void started(AttemptContext attempt, Optional<SnapshotId> base, Runnable freeSlot) {
     attempts.put(attempt, new Attempt(attempt, base, freeSlot));

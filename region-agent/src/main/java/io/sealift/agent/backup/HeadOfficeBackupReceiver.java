@@ -58,7 +58,8 @@ final class HeadOfficeBackupReceiver {
    * Writes the received backup to disk once it is complete. If the write fails, the backup stays in
    * memory for the next call, so it need not be sent again.
    *
-   * @param look whether to read the directory even if nothing has arrived
+   * @param pinned the recovery key that this site trusts; a backup for another key is refused
+ * @param look whether to rescan the directory for the newest stored backup, even if none was just written
    */
   void update(Optional<PublicRecoveryKey> pinned, boolean look) throws IOException {
     boolean isComplete = receiving.isPresent() && received == file.length;

@@ -88,7 +88,7 @@ public final class SiteBackupService implements AutoCloseable {
     timer.repeat(Duration.ZERO, PERIOD, this::check);
   }
 
-  /** Takes every message of the region's topic, and ignores all but those about backups. */
+  /** Remembers a request for a key ring backup, or a piece of the head office's backup, for the next {@link #check}. Ignores all other messages. */
   public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.BackupWanted request) {
       wanted.set(Optional.of(request.recoveryKeys()));
@@ -130,7 +130,7 @@ public final class SiteBackupService implements AutoCloseable {
       reporter.accept(report);
       reported = report;
     }
-    // Send the backup after the report: a coordinator accepts only a backup of the reported state.
+    // Send the backup last: a coordinator accepts it only if it matches the report sent above.
     saved.ifPresent(reporter);
   }
 

@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param reportedFailure the last failure sent to the head office, so that a restart loop reports
  *     it only once
  * @param answered the id of the last diagnosis request that was answered
- * @param sources the agents that this site must reach
+ * @param sources the agents of other regions to which the network check connects
  */
 @RecordBuilder
 public record DiagnosticState(
@@ -60,8 +60,9 @@ public record DiagnosticState(
   }
 
   /**
-   * Returns the state after a restart, with the downtime added. If the file is not writable, it may
-   * be stale, so the downtime's cause is unknown.
+   * Returns the state for a newly started agent, with the time since {@code aliveAt} recorded as downtime.
+ *
+ * @param isWritable whether the state file can be written. If not, the last process might have failed to record how it ended, so the downtime's cause is {@code UNKNOWN}
    */
   DiagnosticState restarted(Instant now, boolean isWritable) {
     return first(now)

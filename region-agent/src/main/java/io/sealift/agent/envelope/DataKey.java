@@ -48,8 +48,7 @@ public final class DataKey implements AutoCloseable {
   }
 
   /**
-   * Lets {@code wrap} read the bytes. Only for the {@code kms} and {@code grant} packages, which
-   * wrap the key. {@code wrap} must not keep the array or a copy of it.
+   * Passes the raw key to {@code wrap}, and returns its result. Only the {@code kms} and {@code grant} packages may call this, to encrypt the key for storage or for another agent. {@code wrap} must not keep the array or a copy of it.
    */
   public synchronized <T> T withBytes(Function<byte[], T> wrap) {
     requireOpen();
@@ -61,7 +60,7 @@ public final class DataKey implements AutoCloseable {
     return closed ? Optional.empty() : Optional.of(new DataKey(bytes.clone()));
   }
 
-  /** Derives 32 bytes for one purpose. The caller must wipe them. */
+  /** Derives a 32-byte subkey with HKDF; {@code info} names its purpose. The caller must zero the result after use. */
   synchronized byte[] derive(byte[] salt, byte[] info) {
     requireOpen();
     return Hkdf.derive(bytes, salt, info, LENGTH);

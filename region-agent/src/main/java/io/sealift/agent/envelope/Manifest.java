@@ -22,8 +22,8 @@ import java.util.Optional;
  * Segments without data have no file and are not listed.
  *
  * @param segments in ascending order, each once
- * @param hashes the {@link DiskHashes}
- * @param catalog the owner and the image, for a rebuild
+ * @param hashes the hashes of the segments' plain bytes ({@link DiskHashes}), encrypted
+ * @param catalog the snapshot's owner and image, encrypted; a rebuild recreates lost journal records from them
  */
 public record Manifest(
     RegionId region,
@@ -50,7 +50,7 @@ public record Manifest(
     return context.geometry();
   }
 
-  /** The file of one segment; empty when the segment holds no data. */
+  /** Returns the entry that identifies a segment's file. Empty if the segment is all zeros, and so has no file. */
   public Optional<SegmentReceipt> segment(int number) {
     return SortedLists.find(segments, SegmentReceipt::segment, number);
   }

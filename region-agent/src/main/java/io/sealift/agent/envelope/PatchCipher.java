@@ -28,8 +28,10 @@ public final class PatchCipher implements AutoCloseable {
   private final AeadCipher cipher;
 
   /**
-   * The secrets for deriving the keys of a patch's files. The caller owns the data key, and must
-   * close it.
+   * The secrets for deriving the keys of a patch's files. 
+ *
+ * @param newer the data key of the version that the patch builds; the caller must close it
+ * @param olderSecret a secret derived from the content of the version that the patch is applied to
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   public record KeyMaterial(DataKey newer, SealContext content, byte[] olderSecret) {
@@ -42,7 +44,7 @@ public final class PatchCipher implements AutoCloseable {
     }
 
     /**
-     * Returns the key of an existing patch file. {@code head} is the start of that file, which
+     * Returns the cipher that decrypts an existing patch file. {@code head} is the start of that file, which
      * contains its salt.
      */
     public PatchCipher of(int segment, byte[] head) {

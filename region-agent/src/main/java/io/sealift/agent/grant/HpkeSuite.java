@@ -15,9 +15,7 @@ final class HpkeSuite {
     return INFO.clone();
   }
 
-  /**
-   * The associated data is the ticket that the grant was requested with, so the grant opens only
-   * together with this ticket.
+  /** Returns a grant's associated data (AAD) for HPKE: the ticket that the grant was requested with. Decrypting the grant with any other ticket fails.
    */
   static byte[] associatedData(String ticket) {
     return ticket.getBytes(StandardCharsets.UTF_8);

@@ -29,7 +29,7 @@ public final class SourceManifestCache {
   private final SourceAgentSelector agents;
   private final SourceControlPortClient client;
 
-  // Caches futures, so that an attempt can be stopped while another thread fetches its manifest.
+  // Holds futures, so that an attempt waiting for another thread's fetch can still be stopped.
   private final AsyncCache<SnapshotId, VerifiedManifest> known =
       ManifestCache.limited(VerifiedManifest::manifest).buildAsync();
 
@@ -64,7 +64,7 @@ public final class SourceManifestCache {
     @Nullable VerifiedManifest checked = other == null ? null : await(other, stop);
     try {
       if (checked == null) {
-        // Also retry after another attempt's fetch has failed, since its job may just be paused.
+        // No other attempt has fetched it, or that one failed, perhaps as its job was paused.
         checked = open(source, request(source, task.sourceDigest(), ticket, trace, stop), dataKey);
       }
       checked.hashes().require(task.snapshot().digest());

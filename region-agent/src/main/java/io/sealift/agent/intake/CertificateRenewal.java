@@ -47,12 +47,12 @@ public final class CertificateRenewal implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Sends the certificate to the coordinators at once, and then repeatedly. */
+  /** Starts sending the agent's certificate to the coordinators, at once and then periodically, so that they can renew it before it expires. */
   public void start() {
     timer.repeat(Duration.ZERO, CHECK, this::check);
   }
 
-  /** Sends the certificate again, in case no coordinator was running when the agent started. */
+  /** Sends the agent's certificate to the coordinators again, so that they can renew it. They may have missed the first message if none was running when the agent started. */
   public void resendSoon() {
     timer.once(this::show);
   }

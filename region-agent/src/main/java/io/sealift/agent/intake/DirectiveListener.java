@@ -124,9 +124,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     }
   }
 
-  /**
-   * Drops the ticket keys of coordinators that have stopped announcing them. Usually another
-   * coordinator withdraws such keys, but after a loss of Kafka only the agents know them.
+  /** Counts a ticket key announcement from the coordinator {@code heard}, and drops the ticket keys of coordinators that stayed silent during too many of its announcements. Usually a running coordinator withdraws such keys, but after Kafka has lost its data only the agents know them.
    */
   private void forgetSilent(String heard) {
     missed.remove(heard);

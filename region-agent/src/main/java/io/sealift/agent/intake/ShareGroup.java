@@ -24,9 +24,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The share group of a region's agents, with the settings that the broker needs before the first
- * member joins.
+/** Names and configures the Kafka share group (a work queue) from which a region's agents take tasks. The group must be configured on the broker before the first agent joins.
  */
 public record ShareGroup(RegionId region) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
@@ -92,8 +90,8 @@ public record ShareGroup(RegionId region) {
     try {
       change(admin, NECESSARY, Set.of());
     } catch (InvalidConfigurationException e) {
-      // Retry, and delete the optional settings: the broker also validates the group's stored
-      // settings, which its current limits may no longer allow.
+      // The broker also validates the settings stored earlier, and may now reject the optional
+// ones. So try again, and delete those in the same request.
       change(admin, NECESSARY, PROMPT_ASSIGNMENT.keySet());
     }
   }

@@ -43,7 +43,7 @@ final class TaskRecordDecoder {
       if (!task.head().region().equals(region)) {
         throw new MessageFormatException("task is for another region");
       }
-      // The clocks of two machines may differ, so the difference can be negative.
+      // Clamp the task's queueing time at 0, as its timestamp is from another machine's clock.
       wait.record(
           Math.max(0, System.currentTimeMillis() - record.timestamp()), TimeUnit.MILLISECONDS);
       return Optional.of(task);

@@ -5,9 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * A key outside Sealift, which encrypts wrapped keys once more. Sealift never creates, rotates or
- * deletes it. Safe for use by many threads.
+/** A key in an external service, such as Vault, that adds a second layer of encryption to wrapped data keys and protects the key ring. Sealift never creates, rotates or deletes it. Safe for use by many threads.
  */
 public interface ExternalMasterKey {
   /**
@@ -22,7 +20,7 @@ public interface ExternalMasterKey {
    * Decrypts the result of {@link #seal}.
    *
    * @throws KmsException {@code KEY_NOT_FOUND} if the key, the text or the context does not match;
-   *     else an outage
+   *     {@code KEY_SERVICE_UNAVAILABLE} in an outage of the external service
    */
   byte[] open(String sealed, byte[] context) throws KmsException;
 

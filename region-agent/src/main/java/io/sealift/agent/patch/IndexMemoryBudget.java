@@ -36,9 +36,7 @@ final class IndexMemoryBudget {
     return (long) (totalKib - totalKib / MAX_PATCHES) * KIB;
   }
 
-  /**
-   * Waits for the memory to index this much data. Returns an idempotent action that frees the
-   * memory.
+  /** Blocks until the budget has room for the index of an older version with {@code dataBytes} of data, and reserves that memory. Returns an idempotent action that releases the reservation.
    */
   Runnable take(long dataBytes, StopSignal stop) throws FailureException {
     int kib =
@@ -56,7 +54,7 @@ final class IndexMemoryBudget {
     return () -> free.release(taken.getAndSet(0));
   }
 
-  /** Whether a patch waits for memory. */
+  /** Whether any patch computation is blocked in {@link #take}, waiting for memory. */
   boolean isWanted() {
     return waiting.get() > 0;
   }

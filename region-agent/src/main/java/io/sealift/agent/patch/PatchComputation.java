@@ -221,9 +221,7 @@ final class PatchComputation {
     }
   }
 
-  /**
-   * Makes one segment's patch file, unless it exists. Returns the failure if only this segment is
-   * damaged.
+  /** Computes one segment's patch file, unless it is cached already. A {@code SOURCE_CORRUPT} failure is returned instead of thrown, so that the other segments are still computed. Empty on success.
    */
   private Optional<FailureException> make(int segment, DeltaBaseIndex pages, StopSignal stop)
       throws FailureException {
@@ -258,7 +256,7 @@ final class PatchComputation {
     stop.check();
   }
 
-  /** Starts a thread that does not keep the process alive. */
+  /** Starts a daemon thread that runs {@code work} and then {@code afterwards}, even if {@code work} throws. */
   static void start(String name, Runnable work, Runnable afterwards) {
     Thread thread =
         new Thread(

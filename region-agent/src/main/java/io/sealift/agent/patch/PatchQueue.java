@@ -30,7 +30,7 @@ final class PatchQueue {
   private Optional<FailureException> failure = Optional.empty();
   private boolean hasEnded;
 
-  /** Returns a future for the segment's file. Empty if the queue takes no more work. */
+  /** Records that a site waits for this segment's patch file, and returns a future that completes when the file is written. If the queue has ended, returns empty, or a failed future if it ended with a failure. */
   synchronized Optional<CompletableFuture<Void>> want(int segment) {
     if (hasEnded) {
       return failure.map(CompletableFuture::failedFuture);
@@ -85,7 +85,7 @@ final class PatchQueue {
   /**
    * Ends the queue if nothing is left to do. Returns whether it has ended.
    *
-   * @param dropsUnwanted whether segments that no site waits for may stay unmade
+   * @param dropsUnwanted true to end even if segments that no site has requested are still uncomputed
    */
   synchronized boolean endIfIdle(boolean dropsUnwanted) {
     hasEnded |= wanted.isEmpty() && running.isEmpty() && (dropsUnwanted || unmade.isEmpty());

@@ -14,9 +14,7 @@ import java.util.BitSet;
  * attempt's main thread.
  */
 final class ParallelSegmentFetcher {
-  /**
-   * The size of a part on a high-latency link: small enough to keep all connections busy until the
-   * end of a segment.
+  /** The most bytes that a thread claims at a time on a high-latency link: few enough that all connections have work until the segment is nearly complete.
    */
   private static final int LONG_LINK_BYTES = 1 << 20;
 
@@ -34,7 +32,7 @@ final class ParallelSegmentFetcher {
      */
     BlockSet first(BlockSet blocks, long maxBytes);
 
-    /** Returns a fetcher that uses this connection. */
+    /** Returns a fetcher that downloads its blocks through {@code pull}, one thread's connection to the source. */
     PartFetcher over(SegmentDownloader pull);
   }
 
@@ -103,7 +101,7 @@ final class ParallelSegmentFetcher {
     }
   }
 
-  /** Takes the next blocks that no thread has taken. */
+  /** Assigns about {@code maxBytes} of the missing blocks to the calling thread, and returns them. Empty if all missing blocks are already assigned. */
   private synchronized BlockSet takePart(long maxBytes) {
     BlockSet part = parts.first(parts.open().without(taken), maxBytes);
     taken.or(part.toBitSet());

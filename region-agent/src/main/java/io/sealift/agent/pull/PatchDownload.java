@@ -46,8 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class PatchDownload implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchDownload.class);
 
-  /**
-   * The most tries to fetch the head, to fetch the windows, or to complete a fingerprint exchange.
+  /** The maximum number of tries for each step: completing the fingerprint exchange, fetching the patch file's head, and fetching its patch windows.
    */
   private static final int MAX_TRIES = 3;
 
@@ -68,12 +67,13 @@ public final class PatchDownload implements AutoCloseable {
   private final RemoteSegment segment;
   private final Optional<LocalDeltaBase> older;
 
-  /** The kinds of patch that the source may have. The best one is first. */
+  /** The kinds of patch still to try, in order: the shared patch if it is allowed, then one made from this site's fingerprints. */
   private final Deque<PatchKind> kinds = new ArrayDeque<>();
 
   private Optional<File> file = Optional.empty();
 
-  /** Creates a patch that is fetched lazily. Without an older version, there is no patch. */
+  /** Prepares the download of one segment's patch, without sending a request.
+ * @param older the local version to apply the patch to; if empty, no patch is fetched */
   public PatchDownload(
       SourceControlPortClient control,
       AttemptContext context,
@@ -97,9 +97,7 @@ public final class PatchDownload implements AutoCloseable {
     return older.orElseThrow();
   }
 
-  /**
-   * Waits until the source has made the patch. Returns the segment's hashes, which match the
-   * digest. Empty if there is no usable patch.
+  /** Waits until the source has computed the patch, and returns the block hashes in the patch's head, verified against the disk digest. Empty if there is no usable patch.
    *
    * @throws FailureException with a retryable code in an outage of the source, or if the attempt
    *     must stop
@@ -223,9 +221,7 @@ public final class PatchDownload implements AutoCloseable {
     }
   }
 
-  /**
-   * Sends the older version's fingerprints to the source. They are protected by the control port's
-   * TLS, because the source's data key is known to other regions too.
+  /** Runs a fingerprint exchange: answers the source's questions about the older version until it has no more. The answers use the control port's TLS. Encrypting them with the source's data key would not hide them from other regions, which know that key too.
    */
   private void answerSurvey(byte[] secret) throws FailureException {
     FingerprintResponder answers =

@@ -43,7 +43,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   private final WindowConsumer target;
   private final boolean isLastTry;
 
-  /** The blocks of the patch windows that need not be fetched any more. */
+  /** The blocks whose patch windows need no further download. Shared with the fetchers of retries, so that they skip these windows. */
   private final BitSet tried;
 
   private final AtomicInteger mismatches = new AtomicInteger();
@@ -55,8 +55,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
    *
    * @param tried the blocks that need no further fetch, shared by all tries. It is guarded by this
    *     object
-   * @param isLastTry whether to go on after a window that does not open. Otherwise the try ends,
-   *     because the source may have made the file again under another key
+   * @param isLastTry whether to skip a window that fails to decrypt. If false, such a window ends the pass, because the source may have recomputed the patch under another key
    */
   PatchWindowFetcher(
       PatchDownload.File file,

@@ -56,9 +56,7 @@ final class PullRateLimiter {
     paid = Math.max(0, paid - bytes);
   }
 
-  /**
-   * Adds the elapsed time to the timer's rate-limit stage, but only if this thread has waited.
-   * Otherwise other threads' work would count as waiting for the limit.
+  /** If this thread was throttled, records the time since the timer's last lap as spent on the rate limit. Recording it always would wrongly count other threads' work as throttling.
    */
   private void book(boolean hasWaited) {
     if (hasWaited) {

@@ -35,9 +35,7 @@ final class SegmentFetchThreads implements AutoCloseable {
   private int failures;
   private boolean ended;
 
-  /**
-   * Creates an empty thread group, and registers the attempt's first connection with the link until
-   * {@link #close}.
+  /** Starts no thread yet, but tells {@code link} to count the connection of the attempt's main thread until {@link #close}.
    */
   SegmentFetchThreads(LinkConnectionScaler link, AttemptContext context) {
     this.link = link;
@@ -61,9 +59,7 @@ final class SegmentFetchThreads implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Stops further threads from starting, because every remaining part of the segment is already
-   * being fetched.
+  /** Tells the link that this attempt needs no more connections, because all remaining blocks are assigned to threads, or too many helper threads have failed.
    */
   void isServed() {
     link.markSaturated(context.attempt());

@@ -24,7 +24,7 @@ public final class RateLimiter {
     this.bytesPerSecond = bytesPerSecond.orElse(Long.MAX_VALUE);
   }
 
-  /** Changes the rate, also for threads that are already waiting. */
+  /** Sets the limit, or removes it if the argument is empty. Also affects threads that are already waiting. */
   public void limit(Optional<Long> newBytesPerSecond) {
     lock.lock();
     try {

@@ -39,7 +39,7 @@ public abstract class AgentHttpServer {
     this.server = vertx.createHttpServer(options);
   }
 
-  /** Creates the Vert.x that the ports of an agent need. */
+  /** Creates the Vert.x instance for an agent's HTTP servers. It prefers Netty's native transport, limits the total number of connections, and times out slow or idle ones. */
   public static Vertx newVertx() {
     return ConnectionLimitingTransport.vertx(
         new VertxOptions().setPreferNativeTransport(true),
@@ -56,7 +56,7 @@ public abstract class AgentHttpServer {
         .setIdleTimeoutUnit(TimeUnit.SECONDS)
         .setMaxInitialLineLength(MAX_INITIAL_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADER_BYTES)
-        // The default cuts uploads into pieces of 8 KiB, which halves their speed.
+        // Vert.x's default chunk size of 8 KiB would halve the speed of uploads.
         .setMaxChunkSize(BodyReader.MAX_READ_BYTES)
         .setHttp2ClearTextEnabled(false)
         .setUseAlpn(false)

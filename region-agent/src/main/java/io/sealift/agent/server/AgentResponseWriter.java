@@ -170,7 +170,7 @@ final class AgentResponseWriter {
     if (response.closed()) {
       return;
     }
-    // The failed response may have set its own headers.
+    // Drop any headers that the handler set for a successful response before it failed.
     response.headers().clear();
     response.setStatusCode(status).putHeader(HttpHeaders.CONTENT_TYPE, contentType);
     if (!request.isEnded()) {

@@ -266,7 +266,7 @@ public final class BlockServer extends AgentHttpServer {
         .putHeader(HttpHeaders.CONTENT_RANGE, range.contentRange(fileLength));
   }
 
-  /** Answers with a range of a segment's file. */
+  /** Returns an action that sends a range of the segment's stored file, rather than a patch. */
   private Runnable unchanged(
       HttpServerRequest request, SnapshotId snapshot, int segment, ByteRange range)
       throws HttpRefusalException {
@@ -357,7 +357,7 @@ public final class BlockServer extends AgentHttpServer {
             });
   }
 
-  /** Reports the files that hang while they are sent. Call it once a second. */
+  /** Passes each segment whose {@code sendfile} hangs to {@code suspect}. Call every second. */
   public void watch(ObjIntConsumer<SnapshotId> suspect) {
     sends.watch(suspect);
   }

@@ -57,7 +57,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    */
   private static final int SMALL_BYTES = MAX_READ_BYTES / 4;
 
-  /** An upper bound for the memory overhead of one queued part. */
+  /** The bytes counted for each queued chunk of the body in addition to its data: an upper bound for the overhead of its objects. */
   private static final int PART_BYTES = 256;
 
   private static final ByteBuf END = Unpooled.EMPTY_BUFFER;
@@ -87,7 +87,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     ((ConnectionBase) connection).channel().config().setRecvByteBufAllocator(reads);
   }
 
-  /** Takes over the body of a request. Must be called when the request's head has arrived. */
+  /** Returns a reader that receives the request's body in place of Vert.x. Must be called as soon as the headers have arrived, before Vert.x gets any of the body. */
   public static BodyReader of(HttpServerRequest request) {
     Channel channel = ((ConnectionBase) request.connection()).channel();
     BodyReader reader = new BodyReader(channel);
@@ -142,14 +142,14 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   private void end(ChannelHandlerContext context) {
     waiting.add(END);
     context.pipeline().remove(this);
-    // From now on, Vert.x decides when the socket is read.
+    // The body is complete, so undo this reader's pause and leave flow control to Vert.x.
     if (paused) {
       paused = false;
       channel.config().setAutoRead(true);
     }
   }
 
-  /** Reads from the socket again if there is room. Runs on the event loop. */
+  /** Resumes paused socket reads once the queued bytes have fallen to the low-water mark. Runs on the event loop. */
   private void resume() {
     if (closed) {
       discard();

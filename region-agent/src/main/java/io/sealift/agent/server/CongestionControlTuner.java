@@ -24,7 +24,7 @@ public final class CongestionControlTuner {
   private static final Logger LOGGER = LoggerFactory.getLogger(CongestionControlTuner.class);
   private static final String PACED = "bbr";
   private static final String UNPACED = "cubic";
-  // Linux: <netinet/in.h>, <linux/tcp.h>, and TCP_CA_NAME_MAX of <net/tcp.h>.
+  // The next three values are from Linux's netinet/in.h, linux/tcp.h and net/tcp.h.
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_CONGESTION = 13;
   private static final int NAME_BYTES = 16;

@@ -42,7 +42,7 @@ public final class ControlServer extends AgentHttpServer {
   private final String certificateSha256;
   private final TraceParentFactory traces = new TraceParentFactory();
 
-  /** Answers the requests of agents, coordinators and hosts. */
+  /** Bundles the handlers of the control port's endpoints: grants, manifests, fingerprint replies, key tests and the host API. */
   public static final class Handlers {
     private final DataKeyGrantHandler grants;
     private final ManifestHandler manifests;

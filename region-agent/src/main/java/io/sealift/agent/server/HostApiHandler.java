@@ -59,9 +59,7 @@ public final class HostApiHandler {
   private final AuditTrail audit;
   private final MeterRegistry meters;
 
-  /**
-   * The reads that are already audited. A download announces each segment, but should get only one
-   * audit record.
+  /** The snapshot reads that already have an audit record. A host sends one request per segment, but the whole download should be recorded only once.
    */
   private final Cache<List<Object>, Boolean> recordedReads =
       Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();

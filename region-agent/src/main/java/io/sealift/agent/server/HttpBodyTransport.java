@@ -53,8 +53,8 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
     return new HttpBodyTransport(Optional.empty(), request.response(), stop);
   }
 
-  // Queues this write before waiting for the previous one. If the wait fails, the stream thus
-  // has no gap before the error message that follows.
+  // Queues this frame before waiting for the previous write. Otherwise a failed wait would
+// drop the frame, and leave a gap in the stream before the error message that follows.
   @Override
   public void write(ByteBuffer frame) throws FailureException {
     CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();

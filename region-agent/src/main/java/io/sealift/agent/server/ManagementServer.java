@@ -51,7 +51,7 @@ public final class ManagementServer extends AgentHttpServer {
 
   /** Starts to listen at an address of this machine, and returns the port. */
   public Future<Integer> listen(InetAddress address, int port) {
-    // Use the address, not the name: Vert.x treats two servers with the same name and port as one.
+    // Use the IP: after an address change, Vert.x would reuse the old server for the same name.
     return listen(address.getHostAddress(), port);
   }
 

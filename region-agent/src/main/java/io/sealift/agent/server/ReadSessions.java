@@ -11,10 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/**
- * The announced read sessions. A session allows any number of requests for blocks of one snapshot.
- * It holds no thread and no data key. If a session is dropped, its client announces a new one. Safe
- * for use by many threads.
+/** Keeps the read sessions that clients have opened at the control port, and authenticates their requests. A session allows any number of block reads from one snapshot, and holds no thread or data key. If it expires or is evicted, its client opens a new one. Safe for use by many threads.
  */
 final class ReadSessions {
   private static final int MAX_SESSIONS = 2048;

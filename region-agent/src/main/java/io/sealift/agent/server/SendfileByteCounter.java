@@ -9,10 +9,7 @@ import io.netty.channel.FileRegion;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 
-/**
- * Counts the bytes that a connection sends as file regions. The kernel sends these without a copy
- * in user space. The handler is next to the transport, so it counts only bytes that are really sent
- * this way.
+/** Counts the bytes that a connection sends with {@code sendfile}, that is, without a copy in user space. This handler is closest to the socket in Netty's pipeline, so it does not count a {@link FileRegion} that another handler has turned into buffers.
  */
 @ChannelHandler.Sharable
 final class SendfileByteCounter extends ChannelOutboundHandlerAdapter {

@@ -23,7 +23,7 @@ final class SendfileWatchdog {
    */
   static final int BLOCKED_SECONDS = 20;
 
-  /** A running {@code sendfile} transfer. Only the watchdog thread updates its timer. */
+  /** A running {@code sendfile} transfer. Only the watchdog thread accesses {@code blockedSeconds}. */
   private static final class ActiveSend {
     final SnapshotId snapshot;
     final int segment;
@@ -50,9 +50,8 @@ final class SendfileWatchdog {
     return () -> sends.remove(send);
   }
 
-  /**
-   * Detects blocked event loops, and reports each segment that they are sending to {@code suspect},
-   * once. Must be called every second.
+  /** Detects event loops that are blocked while sending segment files. Must be called every second.
+ * @param suspect called once for each hung transfer, with its snapshot and segment number
    */
   void watch(ObjIntConsumer<SnapshotId> suspect) {
     for (ActiveSend send : sends) {

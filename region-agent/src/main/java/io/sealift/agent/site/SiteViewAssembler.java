@@ -19,7 +19,7 @@ final class SiteViewAssembler {
   private Optional<ViewHead> waiting = Optional.empty();
   private Optional<SiteView> view = Optional.empty();
 
-  /** The Kafka record keys for which the latest record needs a newer release. */
+  /** The parts of the view (head or pages) that only a newer Sealift release can parse: the parse error, by Kafka record key. */
   private final Map<String, NewerReleaseException> unusable = new HashMap<>();
 
   void addNewer(String key, NewerReleaseException why) {
@@ -69,7 +69,7 @@ final class SiteViewAssembler {
     }
   }
 
-  /** Continues from a saved view, unless there is a view already. */
+  /** Adopts the view that was saved before the restart as the current one, unless this assembler already has a view. */
   void restore(SiteView saved) {
     view = view.or(() -> Optional.of(saved));
   }

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the messages of a region's view topic. If the topic is lost, the last view stays. */
+/** Assembles the site's view from the records of the region's view topic, and hands each complete view to the {@link HostAuthorizer}. If Kafka loses the topic, the last view stays in use. */
 final class SiteViewListener implements RecordHandler {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteViewListener.class);
@@ -23,7 +23,7 @@ final class SiteViewListener implements RecordHandler {
   private boolean isCaughtUp;
   volatile Consumer<ViewMessage> observer = message -> {};
 
-  /** {@code report} runs after each new view. It must not wait. */
+  /** Creates a listener that gives each new view to {@code access} and then runs {@code report}, which must not block. */
   SiteViewListener(HostAuthorizer access, Runnable report) {
     this.access = access;
     this.report = report;

@@ -78,9 +78,7 @@ public final class SiteViewService implements AutoCloseable {
     this.listener = new SiteViewListener(access, this::saveSoon);
   }
 
-  /**
-   * Loads the view that was saved before the restart, without Kafka. Waits for an outage of Vault
-   * or the bucket to end.
+  /** Loads the view that was saved on disk before the restart, which needs no Kafka, and starts saving periodically. Decrypting the view needs the region's keys, so this method blocks during an outage of Vault or the bucket.
    *
    * @return whether the agent now serves hosts
    */
@@ -98,9 +96,7 @@ public final class SiteViewService implements AutoCloseable {
     return access.view().isPresent();
   }
 
-  /**
-   * Loads the saved view and time, and ignores damaged files. Throws only in an outage of the key
-   * service.
+  /** Loads the saved view and the saved estimate of the coordinators' clock. Ignores damaged files, and throws only in an outage of the key service.
    */
   private synchronized void open() throws KmsException {
     try {
@@ -162,7 +158,7 @@ public final class SiteViewService implements AutoCloseable {
     return access.view().map(view -> view.head().state());
   }
 
-  /** Handles the records of the region's view topic, and passes on each message. */
+  /** Returns the handler for the records of the region's view topic. It updates the site's view, and also passes each message to {@code observer}. */
   public RecordHandler listener(Consumer<ViewMessage> observer) {
     listener.observer = observer;
     return listener;
@@ -190,9 +186,8 @@ public final class SiteViewService implements AutoCloseable {
     }
   }
 
-  /**
-   * Saves the view and the time, and returns the report to send, if any. A retry that fails again
-   * is not reported.
+  /** Saves the view and the estimate of the coordinators' clock, and returns the report to send to the coordinators, if any.
+ * @param isReportDue false if this call only retries a failed save; another failure is then not reported
    */
   private synchronized Optional<ViewApplied> save(boolean isReportDue) {
     hasFailed = false;
@@ -262,9 +257,7 @@ public final class SiteViewService implements AutoCloseable {
     }
   }
 
-  /**
-   * Stops the service, and saves the estimate of the coordinators' time, so that it does not go
-   * back at the next start.
+  /** Stops the service, and saves its estimate of the coordinators' clock. Otherwise that estimate could jump back at the next start, and make expired access keys valid again.
    */
   @Override
   public synchronized void close() {

@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The committed snapshots of one region's store. Safe for use by many threads. */
+/** Opens and verifies the snapshots in a region's store that have a manifest. Thread-safe. */
 public final class CommittedSnapshots implements ReferencedFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(CommittedSnapshots.class);
   private final RegionId region;
@@ -47,7 +47,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
     void add(SnapshotId snapshot, int segment);
   }
 
-  /** {@code keys} must be the region's key service, which unwraps the snapshots' data keys. */
+  /** {@code keys} unwraps the data keys; {@code suspicions} gets segments that seem damaged. */
   public CommittedSnapshots(
       RegionId region, SegmentStore store, KeyWrapper keys, DamageSink suspicions) {
     this(region, store, keys, suspicions, new ManifestCache());
@@ -66,7 +66,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
     this.manifests = manifests;
   }
 
-  /** Returns a wrapper that writes the given context into key audit records. */
+  /** Returns a copy of this object that writes {@code work} into its key audit records. */
   public CommittedSnapshots on(KeyAuditContext work) {
     return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
   }
@@ -135,7 +135,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
           "segment %d of snapshot %s has %d bytes and should have %d"
               .formatted(receipt.segment(), snapshot, file.lengthBytes(), receipt.storedBytes()));
     } catch (StoreException e) {
-      // Check whether the snapshot was deleted rather than damaged: its manifest may be cached.
+      // A cached manifest can outlive its snapshot, so check for deletion before blaming damage.
       if (e.code() == FailureCode.SOURCE_CORRUPT && store.manifest(snapshot).isEmpty()) {
         throw gone(snapshot);
       }
@@ -295,9 +295,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
     return UnlockedSnapshot.of(read(snapshot), keys.uncached());
   }
 
-  /**
-   * Opens a snapshot, and checks that it matches the journal's record. The manifest's hash is
-   * compared first, because an altered manifest may name a key that does not exist.
+  /** Opens a snapshot, and checks it against the journal's hashes in {@code expected}. Checks the manifest before unwrapping its key, or a damaged key id would look like a missing key.
    */
   public UnlockedSnapshot open(SnapshotVerificationRange expected)
       throws StoreException, KmsException {
@@ -329,7 +327,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
     return opened;
   }
 
-  /** Returns the snapshot's hashes, if its key may be used. */
+  /** Returns the hashes in the snapshot's manifest. Fails if its key is disabled or missing. */
   public DiskHashes hashes(SnapshotId snapshot) throws StoreException, KmsException {
     try (UnlockedSnapshot opened = openCached(snapshot)) {
       return opened.hashes();

@@ -29,16 +29,13 @@ import java.util.function.ObjIntConsumer;
  * may use one store at the same time. Safe for use by many threads.
  */
 public interface SegmentStore {
-  /**
-   * Whether this is still the store that was opened. If it is not, no method reports anything as
-   * missing, durable or deleted.
+  /** Whether the directory or bucket still holds the store that was opened, judging by {@code store.json}. If not, as after an unmount, the other methods throw instead of reporting a file as missing, durable or deleted.
    *
    * @throws StoreException if {@code store.json} is damaged or cannot be read
    */
   boolean isMounted() throws StoreException;
 
-  /**
-   * Checks that the store is still mounted. Otherwise any answer about its files would be wrong.
+  /** Throws if the store is no longer mounted. Without this check, an empty mount point would make all its files look deleted.
    *
    * @throws StoreException if it is not: with {@code STORE_FAILED} for a directory, and {@code
    *     STORE_UNAVAILABLE} for a bucket
@@ -69,7 +66,7 @@ public interface SegmentStore {
     return isMounted();
   }
 
-  /** Why the store did not work at its last check. Never waits. */
+  /** Returns why the store failed its last health check, or empty if it passed. Never blocks. */
   default Optional<String> problem() {
     return Optional.empty();
   }
@@ -117,9 +114,7 @@ public interface SegmentStore {
    */
   StoreSpace space() throws StoreException;
 
-  /**
-   * The transfer cache, with patches and the files of unreported attempts. These files are deleted
-   * with their snapshots.
+  /** Returns the transfer cache, which holds patches, and the segment files of attempts that have not reported success yet. Deleting a snapshot also deletes its cached files.
    */
   TransferCache cache();
 
@@ -131,8 +126,7 @@ public interface SegmentStore {
    */
   List<SnapshotId> snapshots() throws StoreException;
 
-  /**
-   * Creates a snapshot durably. Does nothing if the snapshot exists.
+  /** Durably creates an empty, uncommitted snapshot, to which attempts can then add segment files. Does nothing if the snapshot exists.
    *
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage
@@ -213,9 +207,7 @@ public interface SegmentStore {
    */
   boolean isCommitted(SnapshotId snapshot) throws StoreException;
 
-  /**
-   * Checks that the snapshot is not committed. Only a journal that was rolled back requests more
-   * work on a committed one.
+  /** Throws if the snapshot is already committed. A task to write to such a snapshot means that the journal is older than the store, as after a restore from a backup.
    *
    * @throws StoreException with {@code STORE_FAILED} if the snapshot has a manifest
    */

@@ -86,8 +86,7 @@ public final class StoreException extends FailureException {
     return of("read " + segment, cause);
   }
 
-  /**
-   * Whether a snapshot's file is missing, altered or unreadable. Wrong permissions are no damage.
+  /** Whether this error suggests that a snapshot's file is missing, altered, or unreadable because of a disk error. False if file permissions only denied access.
    */
   public boolean isDamage() {
     return isDiskError()
@@ -126,8 +125,7 @@ public final class StoreException extends FailureException {
         "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
   }
 
-  /**
-   * Pauses before the next try.
+  /** Sleeps for the next backoff delay if this exception is an outage that can still be retried. Otherwise throws it.
    *
    * @throws StoreException this exception if it is not an outage or the retry deadline has passed,
    *     or one with {@code AGENT_STOPPING} after an interrupt

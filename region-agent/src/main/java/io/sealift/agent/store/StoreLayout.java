@@ -33,7 +33,7 @@ public final class StoreLayout {
 
   private StoreLayout() {}
 
-  /** The start of the names of all files of one segment. */
+  /** Returns the file name prefix that all attempts at a segment share, such as {@code 00000007-} for segment 7. */
   public static String prefixOf(int segment) {
     return "%08d-".formatted(segment);
   }
@@ -57,7 +57,7 @@ public final class StoreLayout {
         : Optional.empty();
   }
 
-  /** Whether this is a segment file, complete or not. */
+  /** Whether {@code name} is the name of a segment file, either a complete one or one that an attempt has not finished. */
   public static boolean isOfAttempt(String name) {
     return SEGMENT.matcher(name).matches();
   }

@@ -62,7 +62,7 @@ public interface StoreLocation extends AutoCloseable {
    */
   SegmentStore open(long reserveBytes) throws StoreException;
 
-  /** What an operator should do if the region's store is not here. */
+  /** Returns a hint for the error message when this location does not hold the region's store, such as "mount the region's store there". */
   String advice();
 
   /**

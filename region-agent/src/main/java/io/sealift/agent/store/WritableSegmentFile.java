@@ -35,8 +35,7 @@ public interface WritableSegmentFile extends AutoCloseable {
    */
   void read(ByteBuffer into, long position) throws StoreException;
 
-  /**
-   * Makes the written bytes survive a power cut, for a later attempt.
+  /** Syncs the bytes written so far to disk, so that a later attempt can resume from them even after a power cut.
    *
    * @throws StoreException as {@link #write} does
    */

@@ -88,7 +88,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
       if (e.code().isOutage()) {
         throw e;
       }
-      // The bad data is in this region's store, so another attempt at the target may succeed.
+      // Avoid SOURCE_CORRUPT: the bad file is the target's own, so copying again may succeed.
       throw new FailureException(
           FailureCode.STORE_FAILED,
           "cannot commit segment %d of snapshot %s: %s"

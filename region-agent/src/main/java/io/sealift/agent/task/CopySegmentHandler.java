@@ -46,7 +46,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Copies one segment into this region's store. Each block is checked against the digest in the
  * task, and sealed under the copy's own data key.
  *
- * @param slots shared by all attempts that copy segments
+ * @param slots limits how many segments this agent copies at once
  */
 public record CopySegmentHandler(
     UnfinishedSnapshots unfinished,
@@ -58,7 +58,7 @@ public record CopySegmentHandler(
     AttemptMetrics metrics)
     implements TaskHandler<TaskMessage.CopySegment> {
 
-  /** The snapshot to read, with hashes that match the digest. */
+  /** The snapshot to copy from, with its data key and its segment hashes, which were verified against the disk digest in the task. */
   private record Source(SourceSnapshot snapshot, DataKey dataKey, DiskHashes hashes) {}
 
   /**
@@ -232,9 +232,7 @@ public record CopySegmentHandler(
                 task.base().map(id -> new PatchDownload.LocalDeltaBase(bases, id, older, reuse)));
   }
 
-  /**
-   * For a hub, returns the factory that stores the received patch under the hub's own snapshot ids
-   * and key.
+  /** Returns a factory that caches the received patch under this region's snapshot ids and data key, so that a hub can serve it to its sites. Empty unless the task asks to pass the patch on.
    */
   private Optional<HubPatchCacheWriter.WriterFactory> passedOn(CopyAttempt work) {
     TaskMessage.CopySegment task = work.task();

@@ -91,7 +91,7 @@ public record ReadManifestsHandler(
       Manifest manifest = opened.manifest();
       @Nullable KeyDescription key = keys.get(manifest.wrappedKey().keyId());
       if (key == null) {
-        // The snapshot opened a moment ago, so its key was created after the keys were listed.
+        // The key just opened the snapshot, so it is newer than the key list. Fail to get a retry.
         throw new KmsException(
             FailureCode.KEY_SERVICE_UNAVAILABLE,
             "key %s is new".formatted(manifest.wrappedKey().keyId()));

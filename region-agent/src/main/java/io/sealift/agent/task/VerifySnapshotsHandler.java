@@ -39,7 +39,7 @@ public final class VerifySnapshotsHandler {
   private long blocks;
   private long plainBytes;
 
-  /** Reads something from the store. */
+  /** A read from the store, which {@link #twice} repeats if it fails. */
   private interface Read<T> {
     T get() throws FailureException;
   }
@@ -69,7 +69,7 @@ public final class VerifySnapshotsHandler {
       context.check();
       snapshot(check);
     }
-    // Wait out the rate limit for the last block, because the next task starts at once.
+    // Wait out the last block's delay now: the next task starts at once, with a new limiter.
     rate.acquire(0, context);
     if (!problems.isEmpty()) {
       store.requireMounted();

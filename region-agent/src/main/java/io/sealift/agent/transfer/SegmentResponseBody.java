@@ -49,7 +49,7 @@ public final class SegmentResponseBody implements AutoCloseable {
     return connection.roundTripNanos();
   }
 
-  /** Whether the next bytes are those at this position of the file. */
+  /** Whether the next {@link #readFully} would start at this offset of the remote file. */
   public boolean isAt(long offset) {
     if (position < ranges.get(range).end()) {
       return position == offset;

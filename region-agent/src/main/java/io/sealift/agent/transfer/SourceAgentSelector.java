@@ -54,8 +54,7 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
     T with(AgentRegistered agent) throws FailureException;
   }
 
-  /**
-   * Returns the first result that an agent of the region gives.
+  /** Calls the region's agents in random order until one succeeds, and returns its result.
    *
    * @throws FailureException the call's failure: at once unless {@link #retryMayHelp}, and
    *     otherwise after several rounds over all agents; {@code SOURCE_UNREACHABLE} if the region

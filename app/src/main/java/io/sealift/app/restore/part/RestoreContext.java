@@ -10,8 +10,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The inputs and the report of one restore.
+/** The inputs and the report of one restore.
+ * @param chosen the backup to restore from
  *
  * @param replaceJournal whether an intact journal is replaced, too
  */
@@ -27,8 +27,7 @@ public record RestoreContext(
   }
 
   /**
-   * Opens one of the {@link #newerFiles}. Empty if that backup belongs to another cluster, or its
-   * signed time is before the chosen backup's.
+   * Opens one of the {@link #newerFiles}. Empty if that backup belongs to another cluster, or is in fact older than the chosen backup, by the creation time in its signed metadata.
    *
    * @throws IOException if the backup is unreadable or damaged, or needs another recovery key
    */

@@ -83,7 +83,7 @@ public record VerifiedHeadOfficeBackup(
     }
     SealedBackup ring =
         SealedBackup.read(part + " in " + file, part(part).bytes(KeyRingBackupBundler.CURRENT));
-    // Trust the key ring's signer: the head office checked it before signing the enclosing backup.
+    // Accept the signer that the ring names: the head office verified it when it made this backup.
     return Optional.of(
         ForwardCompatibleJson.read(
             ring.content(recovery().keys().keyFor(ring, key), ring.signer()),

@@ -81,8 +81,8 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
                 .formatted(
                     each.version(), QuantityFormat.age(each.importedAt(), Instant.now()), repeats));
       }
-      // Do not suggest withdrawing a version that has the same content as an older version, because
-      // that would also withdraw the genuine older version.
+      // A withdrawal affects all versions with the same content. So leave out a version that
+      // repeats an older one: withdrawing it would also withdraw the genuine older version.
       Object[] builds =
           imported.stream()
               .filter(each -> each.repeats().isEmpty())

@@ -16,9 +16,7 @@ final class BackupWaiter {
 
   private BackupWaiter() {}
 
-  /**
-   * Waits until no backup is running, then up to 30 seconds for the awaited machines' backups.
-   * Returns the final status.
+  /** Waits until the head office's backup has ended. Then waits up to 30 seconds more while any machine matches {@code isAwaited}. Returns the backup status of all machines.
    */
   static BackupApi.BackupsJson settled(ApiClient client, Predicate<MachineBackupJson> isAwaited)
       throws IOException, InterruptedException {

@@ -96,8 +96,8 @@ public final class ResourceListCommand extends ClientCommand {
     int wanted =
         limit == null ? first.total() : Math.min(first.total(), Integer.parseInt(limit.strip()));
     List<JobJson> jobs = new ArrayList<>(first.jobs());
-    // Advance by the page size, even if a page omits unreadable records. Also add the number of
-    // jobs archived since the first request, because they push older jobs down the list.
+    // The next offset is passed + newer. "passed" counts full pages, even if unreadable records
+    // were omitted. "newer" counts jobs archived meanwhile, which push older jobs down the list.
     int passed = ARCHIVE_PAGE;
     int newer = 0;
     while (passed < wanted) {

@@ -19,9 +19,7 @@ import picocli.CommandLine.Option;
 
 /** The options that say where an export writes, and in which format. Confined to one thread. */
 final class ExportOutputOptions {
-  /**
-   * File extensions of formats that an export cannot write, in addition to those in {@link
-   * ImageFormat}.
+  /** The extensions of archives and disk formats that an export cannot write, and that {@link ImageFormat} does not know either.
    */
   private static final Set<String> FOREIGN =
       Set.of("ova ovf qcow qed vpc vma dmg tar tgz zip 7z gz xz zst bz2 lz4 lzo lzma".split(" "));
@@ -129,7 +127,7 @@ final class ExportOutputOptions {
     }
   }
 
-  /** Refuses a file that cannot be created or replaced now. */
+  /** Fails if the export cannot write this file, for example because it is a symbolic link, or exists and {@code --force} is not given. */
   void checkFile(Path file) throws IOException, CommandFailure {
     boolean exists = Files.exists(file, LinkOption.NOFOLLOW_LINKS);
     if (exists && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {

@@ -27,9 +27,7 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code image follow} that make up a {@link ImageFollowConfig}. */
 final class FollowOptions {
-  /**
-   * Template names that all platforms and systemd accept. The suffix {@code .vN} is reserved for
-   * older templates.
+  /** Matches the VM template names that all hypervisor platforms and systemd accept. Names such as {@code web.v7} are excluded, because they are reserved for the templates of older versions.
    */
   private static final String NAME =
       "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
@@ -146,7 +144,7 @@ final class FollowOptions {
     return RegionNameParser.parse("--region", Objects.requireNonNull(region));
   }
 
-  /** Validates the options locally, and returns the template's name. */
+  /** Validates the options without contacting the cluster. Returns the name for the VM template: the value of {@code --as}, or else the image's name without its account. */
   String check(String image) throws CommandFailure {
     if (ImageName.parse(image).isEmpty() || ImageName.hasVersion(image)) {
       throw CommandFailure.usage("NAME: must be a name without a version, such as web");
@@ -223,7 +221,8 @@ final class FollowOptions {
     return known;
   }
 
-  /** Merges {@code --set} into the saved settings. An empty value removes a setting. */
+  /** Merges {@code --set} into the saved settings. An empty value removes a setting.
+ * @param kind the hypervisor platform, such as {@code proxmox} */
   private Map<String, String> settingsOver(Map<String, String> saved, String kind)
       throws IOException, CommandFailure {
     Map<String, String> all = new TreeMap<>(saved);
@@ -261,9 +260,7 @@ final class FollowOptions {
         && (region == null || region.equals(entry.region().value()));
   }
 
-  /**
-   * Returns the {@code image follow} arguments that identify a {@link ImageFollowConfig} on this
-   * host, followed by {@code option}.
+  /** Returns the arguments for a suggested {@code image follow} command: those that select this configuration, followed by {@code option}, such as {@code --stop}.
    */
   static Object[] naming(ImageFollowConfig entry, String option) {
     return Stream.concat(name(entry).stream(), Stream.of(option)).toArray();

@@ -30,7 +30,7 @@ import java.util.Optional;
  */
 record FollowedImageLookup(ApiClient client, String image) {
 
-  /** Returns the region that the host has named in its {@code image follow} reports. */
+  /** Returns the region that {@code host} has stated in its {@code image follow} status reports to the head office. Without a report, returns the default for {@code --region}. */
   String regionOf(String host) throws IOException, InterruptedException, CommandFailure {
     List<String> regions =
         find().flatMap(NameJson::hosts).orElse(List.of()).stream()
@@ -60,10 +60,10 @@ record FollowedImageLookup(ApiClient client, String image) {
     } catch (IOException e) {
       return;
     }
-    // Check the platform's options now, because the wait may take hours.
+    // Check the hypervisor's options first, because waiting for the image may take hours.
     platform.check();
     await(region, notes);
-    // A barrier: this request returns once the site's view includes the new image.
+    // Called only to wait: the coordinator responds once the site has learned of the new image.
     var unused = client.call(RegionApi.LIST_SITES);
   }
 

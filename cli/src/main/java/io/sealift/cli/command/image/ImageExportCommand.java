@@ -194,8 +194,7 @@ public final class ImageExportCommand extends ClientCommand {
   }
 
   /**
-   * Downloads the remaining disks into temporary files, recursively, so that each file stays locked
-   * until the end. The files get their final names only when all are complete, so that a failed
+   * Downloads the next disk into a locked {@code .part} file, and recurses for the others, so that all locks are held until the end. {@code complete} has the files downloaded so far. The files get their final names only when all are complete, so that a failed
    * transfer leaves no mix of two versions.
    */
   private void toFiles(List<DiskDownload> downloads, List<PartialExportFile> complete)
@@ -278,7 +277,7 @@ public final class ImageExportCommand extends ClientCommand {
   private void toStream(DiskDownload download)
       throws IOException, InterruptedException, CommandFailure {
     onEarlyEnd("the disk on standard output is incomplete");
-    // Unlike System.out, a channel reports errors. Not closed: the process owns standard output.
+    // Unlike System.out, a channel reports write errors. It stays open, to keep stdout usable.
     FileChannel stream = new FileOutputStream(FileDescriptor.out).getChannel();
     try (ProgressDisplay display = progress()) {
       download.toStream(stream, output.format(), shown(display, download));

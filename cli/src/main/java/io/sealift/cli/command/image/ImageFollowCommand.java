@@ -122,7 +122,7 @@ public final class ImageFollowCommand extends ClientCommand {
     }
   }
 
-  /** Returns this run's settings: the given options, merged into those of an installed timer. */
+  /** Returns the options, merged into the saved settings of the matching systemd timer, if any. */
   private ImageFollowConfig toFollow(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     Optional<ImageFollowConfig> saved =
@@ -277,7 +277,7 @@ public final class ImageFollowCommand extends ClientCommand {
         .toAbsolutePath();
   }
 
-  /** Returns the {@link RollbackGuard}'s state file. It must survive a deletion of the cache. */
+  /** Returns the {@link RollbackGuard}'s state file, preferably outside the deletable cache. */
   private Path decisionsOf(ImageFollowConfig entry) {
     return SavedContexts.directory(environment())
         .map(own -> own.resolve("follow"))

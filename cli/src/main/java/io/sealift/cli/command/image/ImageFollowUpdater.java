@@ -72,8 +72,8 @@ record ImageFollowUpdater(
           report(last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
       throw withWayOut(e);
     } catch (IOException | CommandFailure e) {
-      // Do not report a failed first run (often a typo), which would register this host at the head
-      // office. Do not report a failed run whose options differ from the installed timer's, either.
+      // Report the failure to the head office, unless the options differ from the installed
+      // timer's, or this first run may just have a typo: a report would register the host there.
       boolean hasTimer = SystemdFollowTimers.has(cache.entry());
       if (hasTimer
           ? SystemdFollowTimers.repeats(cache.entry())

@@ -162,8 +162,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
             options.baseId(client, typed.region(), !check.unfinished().isEmpty(), this::note));
     if (origin.isCheckedDownload() && files.dataDisks().isEmpty()) {
       ImportRequest unread = request.withDigest(origin.rememberedDigest(request));
-      // Try to skip the download, unless a new signature is needed: signing requires hashing the
-      // file.
+      // Skip the download if the cluster has this image, unless we must hash the file to sign it.
       if (signing.isEmpty() || signing.get().hasSigned(unread)) {
         ImportAnswer answer = ask(client, unread);
         if (answer.imageId().isPresent()) {

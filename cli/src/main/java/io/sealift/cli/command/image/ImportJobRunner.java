@@ -71,7 +71,7 @@ final class ImportJobRunner {
     }
   }
 
-  /** Returns the message to print when the command exits before the job has finished. */
+  /** Returns a hint on how to cancel the import job, for a command that exits and leaves the job running. */
   String leave() {
     return "if nobody continues the import: " + program.command("job cancel", jobId);
   }

@@ -149,7 +149,7 @@ final class ImportOptions {
   static String nameOf(String fileName) {
     String stem =
         Compression.unpackedName(fileName).replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
-    // The coordinator refuses names that end like a version, or begin with "aliyun".
+    // Avoid names that the API refuses: those with a suffix like ":7", or the prefix "aliyun".
     String allowed = stem.replaceAll("[^\\p{L}\\p{N}._-]+", "-");
     String name = allowed.matches("(?!aliyun)\\p{L}.+") ? allowed : "image-" + allowed;
     return name.substring(0, Math.min(name.length(), MAX_NAME));

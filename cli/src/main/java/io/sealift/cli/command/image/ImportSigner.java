@@ -80,10 +80,7 @@ final class ImportSigner {
     }
   }
 
-  /**
-   * Validates the coordinator's request to sign again: {@code next} must equal {@code refused},
-   * except for a higher version number. Otherwise a compromised head office could collect arbitrary
-   * signatures.
+  /** Checks and returns {@code next}, the statement that the coordinator wants signed because another import took the version number in {@code refused}. The two must be equal except for a higher version number. Otherwise a compromised head office could get any content signed.
    */
   private PublisherStatement after(PublisherStatement refused, PublisherStatement next)
       throws CommandFailure {

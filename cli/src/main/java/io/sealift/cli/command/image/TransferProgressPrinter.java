@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * Shows the progress and the retries of an import or export.
  *
- * @param work names the progress bar
+ * @param work the label of the progress bar, which also starts each message about a retry
  * @param notes receives the messages about retries
  */
 record TransferProgressPrinter(

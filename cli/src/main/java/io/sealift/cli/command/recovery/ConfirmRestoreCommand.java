@@ -85,8 +85,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     Confirmation confirmation = new Confirmation(Optional.of(except), Optional.empty());
     if (restore.confirmed() && (yes || except.isEmpty())) {
       if (!except.isEmpty()) {
-        // The restore is already confirmed. Send --except anyway, so that the coordinator reports
-        // an error if a listed key, share or region is active.
+        // The restore is already confirmed, so --except comes too late. Send it anyway, to get an
+        // error if a key, share or region that the user wants excluded is active.
         client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
       }
       printout.line("No restore waits for a confirmation.");
@@ -133,8 +133,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
    */
   private RestoreJson confirm(ApiClient client, RestoreJson restore)
       throws IOException, InterruptedException {
-    // Readmit the sites in a separate first step only if the coordinator supports that. Older
-    // coordinators do not, and send no "doubtful" list.
+    // Readmit the sites in a separate first step only if the coordinator supports that. A missing
+    // "doubtful" field reveals an older coordinator, which does not.
     boolean sitesFirst = restore.doubtful().isPresent() && !restore.suspendedRegions().isEmpty();
     client.call(
         RecoveryApi.CONFIRM_RESTORE,

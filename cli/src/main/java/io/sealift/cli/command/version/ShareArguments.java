@@ -47,9 +47,7 @@ final class ShareArguments {
     return Stream.concat(accounts.stream(), moreAccounts.stream()).distinct().toList();
   }
 
-  /**
-   * Returns the image reference for the API: a name, a version, or with {@code --region} an image
-   * id.
+  /** Returns what to share, as the API expects it: a name ({@code web}), a version ({@code web:7}), or with {@code --region} the id of that version's image in the region.
    */
   String reference(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (region == null) {

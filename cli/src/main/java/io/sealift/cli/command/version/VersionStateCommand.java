@@ -124,10 +124,7 @@ public class VersionStateCommand extends ClientCommand {
     return Optional.of(spec().commandLine().getParseResult().hasMatchedOption("--force"));
   }
 
-  /**
-   * Handles a version that no longer exists: {@code withdraw} forbids importing its content again,
-   * and {@code release} lifts that ban. Returns false for other commands, or if the coordinator
-   * does not know the content.
+  /** Applies the command to a deleted version, such as {@code web:7}: {@code withdraw} forbids importing the same content again, and {@code release} lifts that ban. Returns false if nothing was done, because this is another command or the coordinator has no record of the version.
    */
   private boolean changeDeleted(ApiClient client, String version)
       throws IOException, InterruptedException {

@@ -28,7 +28,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
   static BackingFile at(Path socket, ImageJson image, int number) throws CommandFailure {
     NbdAddress export = new NbdAddress(ImageNbdExports.pinnedName(image, number), socket);
     long sizeBytes = image.disks().get(number).sizeBytes();
-    // QEMU 7.2 crashes in blockpull if the backing file ends within a sector.
+    // Require whole sectors, or QEMU 7.2 crashes when 'virsh blockpull' copies the backing file.
     if (sizeBytes % SECTOR_BYTES != 0) {
       throw CommandFailure.refused(
           "--linked: the size of %s is no multiple of 512 bytes; create the disk without --linked"
@@ -40,8 +40,8 @@ record BackingFile(NbdAddress export, long sizeBytes) {
 
   private static void requireServed(NbdAddress export, ImageJson image, long sizeBytes)
       throws CommandFailure {
-    // Check that the server is Sealift's by also requesting an export that does not exist. Other
-    // NBD servers accept any export name.
+    // Also request the nonexistent export "none". Sealift's server refuses it, so a server that
+    // accepts it is another program, which ignores export names.
     Optional<String> problem =
         problem(export, sizeBytes)
             .or(

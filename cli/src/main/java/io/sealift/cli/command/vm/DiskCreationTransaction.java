@@ -19,9 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Tracks the files and holds that one {@code disk create} has created. {@link #close} removes them
- * unless all disks were completed. It never replaces a file. Confined to one thread.
+/** Makes {@code disk create} all-or-nothing: unless all disks were completed, {@link #close} deletes the new files, and removes the holds that protect their image from deletion. Never overwrites an existing file. Confined to one thread.
  */
 final class DiskCreationTransaction implements AutoCloseable {
   private final DiskHoldClient holds;
@@ -76,9 +74,8 @@ final class DiskCreationTransaction implements AutoCloseable {
                 "--force"));
   }
 
-  /**
-   * Publishes the written disks under their final names. Key files are written first, so a crash
-   * leaves no disk or hold without a key file.
+  /** Gives the finished temporary disk files their final names. Writes each {@code FILE.key} first, so that a crash leaves no disk or hold without it.
+ * @param needHolds true for linked disks, whose image must be protected from deletion
    */
   void publish(List<VmDiskFile> disks, boolean needHolds)
       throws IOException, InterruptedException, CommandFailure {
@@ -117,8 +114,8 @@ final class DiskCreationTransaction implements AutoCloseable {
     }
     try {
       for (VmDiskFile disk : held) {
-        // Repeat the idempotent add request before removing the hold. The engine handles requests
-        // in order, so a delayed first request cannot recreate the hold afterwards.
+        // Add the hold again (idempotent) to get its id, then remove it. The engine handles
+        // requests in order, so a delayed original request cannot recreate the hold afterwards.
         holds.remove(disk.content().imageId().value(), holds.add(disk).holdId());
       }
     } catch (IOException | InterruptedException e) {

@@ -11,7 +11,7 @@ import java.util.UUID;
  * The options that attach a disk to a libvirt or QEMU VM, quoted for bash. They contain no secret.
  *
  * @param file an absolute path
- * @param keyCommand prints the passphrase; empty for a plain disk
+ * @param keyCommand a shell command that prints the disk's passphrase; empty for an unencrypted disk
  */
 record HypervisorDiskOptions(
     Path file, UUID diskId, boolean isLinked, Optional<String> keyCommand) {

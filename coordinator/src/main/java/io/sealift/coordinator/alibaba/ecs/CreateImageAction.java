@@ -77,7 +77,7 @@ record CreateImageAction(EcsActionContext services) {
     return call.send(new CreateImage(request), id -> new ResponseFields().put("ImageId", id));
   }
 
-  /** Returns the snapshots. The system disk is first, then the data disks by device. */
+  /** Returns the snapshot ids that the request names: the system disk's first, then those of the data disks, ordered by device name. */
   private List<String> snapshots(RpcCall call) {
     RpcParameters given = call.parameters();
     List<RpcParameters> mappings = given.objects("DiskDeviceMapping");

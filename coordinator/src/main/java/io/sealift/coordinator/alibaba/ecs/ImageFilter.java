@@ -37,9 +37,7 @@ final class ImageFilter {
   private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
   private final SearchConditions<Image> tests = new SearchConditions<>();
 
-  /**
-   * The requested {@code ImageFamily} or {@code ImageName}, if the request has no {@code
-   * ImageOwnerAlias}.
+  /** The image name that the request searches for ({@code ImageFamily} or {@code ImageName}), unless {@code ImageOwnerAlias} says whose images to search. See {@link #searched}.
    */
   private Optional<String> bareName = Optional.empty();
 

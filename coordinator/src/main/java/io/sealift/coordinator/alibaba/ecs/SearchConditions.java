@@ -18,7 +18,7 @@ import java.util.function.Function;
  * item must meet all of them.
  */
 final class SearchConditions<T> {
-  /** Compares an item with the value of a parameter. */
+  /** Tests whether an image or snapshot matches the value of one search parameter. */
   interface ItemPredicate<T, V> {
     boolean passes(ClusterState state, T item, V wanted);
   }

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Selects keys for {@code ListKeys}. A key must have one of the wanted values of each property. */
+/** The {@code Filters} parameter of the KMS action {@code ListKeys}.
+ * @param wanted the accepted values for each property, such as {@code KeyState}; a key must match every property */
 record KeyFilter(Map<String, Set<String>> wanted) {
   private static final String NAME = "Filters";
   private static final int MAX_PAIRS = 10;
@@ -71,7 +72,7 @@ record KeyFilter(Map<String, Set<String>> wanted) {
       case "KeySpec" -> KeyResponseMapper.SPEC;
       case "KeyUsage" -> KeyResponseMapper.USAGE;
       case "ProtectionLevel" -> KeyResponseMapper.PROTECTION_LEVEL;
-      // The list contains only keys that users created.
+      // Always "User", because ListKeys omits the keys that Sealift creates itself.
       case "CreatorType" -> "User";
       default -> "";
     };

@@ -79,7 +79,7 @@ record KeyTagActions(KmsActionContext services) {
         throw RpcException.invalid(name);
       }
     }
-    // Validate the tags now: CreateKey sets them in a second step, when the key already exists.
+    // Validate early, or CreateKey would create the key and only then fail to set its tags.
     RequestFieldValidator.newTags("Tags", tags);
     return tags;
   }

@@ -166,7 +166,7 @@ public record KmsActionContext(
         409, code, "The request was rejected because the key is %s.".formatted(state.words()));
   }
 
-  /** Lets a region's agents change a key, and returns the operation after it has succeeded. */
+  /** Sends a key command to the engine, and completes once the region's agents have carried out the resulting operation. Fails with status 503 after a timeout, and 409 if the operation fails. */
   CompletionStage<Operation> carryOut(RpcCall call, Command command) {
     return call.send(command, CopyJobId::new)
         .thenCompose(id -> operations.ended(id).handle(KmsActionContext::ended));

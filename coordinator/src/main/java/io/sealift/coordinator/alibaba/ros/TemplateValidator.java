@@ -109,9 +109,7 @@ final class TemplateValidator {
     }
   }
 
-  /**
-   * Returns the only template expression that is accepted for a resource property: the JSON that
-   * reads the property's value from the template's parameters.
+  /** Returns the JSON expression that a template must have for this resource property, such as <code>{"Ref":"ImageId"}</code>. Each expression only passes on a template parameter.
    */
   private static String honouredValue(String property) {
     return switch (property) {

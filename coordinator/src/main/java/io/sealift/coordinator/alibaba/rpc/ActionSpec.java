@@ -93,7 +93,7 @@ public final class ActionSpec {
     return this;
   }
 
-  /** Adds optional parameters that only Sealift has. */
+  /** Declares optional parameters that are Sealift's extensions to Alibaba Cloud's API. */
   public ActionSpec added(String... names) {
     for (String each : names) {
       add(new ParameterRule(each, new Honoured(Optionality.OPTIONAL), ADDED));

@@ -9,9 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Limits the length of request bodies. The limits apply before a body is read, so before its sender
- * is authenticated. That is why only a few long bodies are accepted at the same time.
+/** Limits the length of request bodies, and the number of long bodies that are read at once. A body is buffered before its sender is authenticated, so anyone could otherwise exhaust the memory.
  */
 final class BodyLimits {
   private static final int LONG_BODIES = 16;

@@ -14,7 +14,7 @@ public final class Paging {
   /**
    * One page of a list.
    *
-   * @param head the response fields that describe the page
+   * @param head the paging fields of the response, such as {@code PageNumber} and {@code PageSize}
    */
   public record Page<T>(List<T> items, ResponseFields head) {
     /**
@@ -48,7 +48,9 @@ public final class Paging {
     return parameters.text("MaxResults").isPresent() || parameters.text("NextToken").isPresent();
   }
 
-  /** Returns the page that the request selects, by token or by number. */
+  /** Returns the page that the request selects, either with {@code NextToken} and {@code MaxResults} or with {@code PageNumber} and {@code PageSize}.
+ * @param scope identifies the list; tokens of other lists are refused
+ * @param place returns an item's sort key */
   public static <T> Page<T> byTokenOrNumber(
       RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place) {
     if (!isByToken(parameters)) {

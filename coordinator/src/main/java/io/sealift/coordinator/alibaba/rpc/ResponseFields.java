@@ -72,7 +72,7 @@ public final class ResponseFields {
     return this;
   }
 
-  /** Adds tags in the form that images and snapshots use. */
+  /** Adds tags as the ECS API shows them for images and snapshots: a list under {@code Tags.Tag} of objects with {@code TagKey} and {@code TagValue}. */
   public ResponseFields tags(Map<String, String> tags) {
     return list("Tags", "Tag", pairs(tags, "TagKey", "TagValue"));
   }

@@ -113,7 +113,7 @@ final class ConsoleFiles {
   private static final String FOLDER = "/io/sealift/coordinator/console/";
   private static final String MODULE = "<link rel=\"modulepreload\" href=\"%s\">";
 
-  /** The only script that is not a module. */
+  /** The uPlot chart library. It is a classic script, while all other scripts are ES modules. */
   private static final String UPLOT_SCRIPT = "lib/uplot.js";
 
   private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";

@@ -164,9 +164,8 @@ public record JoinResource(
    */
   private String sign(RestCall call, JoinTokens tokens, PublicKey key) {
     CertificateAuthoritySettings own = certificates.requireAuthority();
-    // If the local clock is behind the last time confirmed in the journal, date the certificate by
-    // the journal. Otherwise the certificate could
-    // be expired once the clock is corrected.
+    // If the local clock is behind the time that the engine recorded in the journal, use the
+    // journal's time. Otherwise the certificate could be expired once the clock is corrected.
     Instant confirmed = call.read(state -> ClockReading.confirmed(state, call.now()));
     Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();
     if (now.isBefore(WRITTEN)) {

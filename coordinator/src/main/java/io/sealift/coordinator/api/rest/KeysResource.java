@@ -51,7 +51,7 @@ public record KeysResource(CatalogReader catalog) {
         .post(KeyApi.DESCRIBE_KEY, this::describeKey);
   }
 
-  /** Returns the account's keys and the regions' own keys. */
+  /** Lists the encryption keys of the caller's account, and each region's default and service keys. */
   private Response listKeys(RestCall call) {
     Optional<RegionId> region = call.query(KeyQuery.class).region();
     return Response.ok(

@@ -85,7 +85,7 @@ public final class BatchChanges {
   /**
    * Starts an empty batch on top of a state.
    *
-   * @param time the {@link EngineClock} at which the batch is decided
+   * @param time when the batch is decided, by the {@link EngineClock}
    */
   public BatchChanges(ClusterState state, Instant time) {
     this.state = state;
@@ -96,7 +96,7 @@ public final class BatchChanges {
     return state;
   }
 
-  /** Returns the {@link EngineClock}. Waits and deadlines use it; users never see it. */
+  /** Returns the time of this batch by the {@link EngineClock}, as opposed to the wall clock. Waits and deadlines use this time; users never see it. */
   public Instant time() {
     return time;
   }
@@ -284,8 +284,7 @@ public final class BatchChanges {
   }
 
   /**
-   * Returns the entities of this type that have changed since the savepoint, as they were at the
-   * savepoint.
+   * For each entity of this type written since the savepoint, maps its journal key to its value at the savepoint, or to empty if the entity is new.
    */
   public <E extends Entity> Map<String, Optional<E>> before(Savepoint since, Class<E> type) {
     Map<String, Optional<E>> first = new LinkedHashMap<>();

@@ -54,7 +54,7 @@ public final class EngineClock {
    * Returns the current time.
    *
    * @param nanos the current value of the monotonic clock that was used to create this instance
-   * @param hears whether Kafka answers; the clock stands still while it does not
+   * @param hears whether Kafka is reachable; if not, the clock stands still
    */
   public Instant at(long nanos, boolean hears) {
     Duration passed = Duration.ofNanos(nanos - lookedAtNanos);

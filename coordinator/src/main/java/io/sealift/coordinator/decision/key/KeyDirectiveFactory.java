@@ -54,9 +54,8 @@ public final class KeyDirectiveFactory {
                 keys.add(changed);
               } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
                 rings.add(ring);
-                // Resend all key directives only if givenUpAt changed; they contain no other key
-                // ring field. Otherwise a site could cause a flood of directives by changing other
-                // fields.
+                // Of the ring's fields, key directives contain only givenUpAt, so resend them only
+                // if it changed. Otherwise a site could flood the topic by changing other fields.
                 if (!before
                     .getOrDefault(key, Optional.empty())
                     .map(KeyRingRecord::givenUpAt)

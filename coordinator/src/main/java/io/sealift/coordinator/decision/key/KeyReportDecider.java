@@ -92,8 +92,8 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
    */
   static RegionKey joined(ClusterState state, RegionKey known, KeyDescription key) {
     KeyDescription before = known.description();
-    // Ignore the key ring's state while an operation is changing the key. Only that operation's
-    // report counts, because it may enable the key again.
+    // While an operation is changing the key, take only new versions from the key ring. The key's
+    // state must come from that operation's report, which might enable the key again.
     boolean isNewer = key.revision() > before.revision() && !state.work().isChanging(key.keyId());
     if (known.isDestroyed()) {
       return isNewer
@@ -129,7 +129,7 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
     changes().remove(KeyAttributes.KIND + id);
   }
 
-  /** Whether both keys have the same region and owner. These never change. */
+  /** Whether two descriptions can be of the same key: they agree on its region and owner, which never change. */
   static boolean isSame(KeyDescription one, KeyDescription other) {
     return one.region().equals(other.region()) && one.owner().equals(other.owner());
   }

@@ -24,8 +24,7 @@ import java.util.Optional;
  */
 public record MissingKeyTracker(BatchChanges changes, RegionId region) {
   /**
-   * Records the missing key of a snapshot that a rebuild could not read. Returns whether a newer
-   * copy of the key ring may contain that key.
+   * Handles a snapshot that a rebuild could not read. If the cause is a key or key version that a newer copy of the key ring could contain, records that key as missing and returns true.
    */
   public boolean skipped(ManifestProblem problem) {
     if (problem.keyId().isEmpty()) {

@@ -67,7 +67,7 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Starts the job that the import needs, if it needs a new one.
+   * Compares the import with the existing versions, and returns what the client must do next. Starts an upload or copy job only if needed: a repeated request token gets its earlier job.
    *
    * @throws RefusedException with {@code IMPORT_RUNNING} while another client imports the same
    *     build, with {@code TOKEN_REUSED} if the token belongs to another request, or if the request
@@ -176,7 +176,7 @@ public final class ImportDecider implements Decider {
   private ImportAnswer copy(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
     Image source = verdict.image().orElseThrow();
     if (hasScope() && request.disks().isEmpty()) {
-      // A scoped access key may not start or follow copies, but it may upload the version.
+      // A scoped access key may not start or watch a copy, so ask the client for its disks.
       return comparison.answer(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
     }
     CopyPlan plan;

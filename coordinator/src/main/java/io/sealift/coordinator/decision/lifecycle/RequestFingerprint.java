@@ -10,8 +10,7 @@ final class RequestFingerprint {
   private RequestFingerprint() {}
 
   /**
-   * Returns the SHA-256 of the request as JSON with sorted maps, and without the advisory fields
-   * that may differ between retries.
+   * Returns the hexadecimal SHA-256 of the request's JSON, with map entries sorted by key. Fields with a {@code @JsonView} are left out: they are only hints, and can differ between retries.
    */
   static String of(Object request) {
     try {

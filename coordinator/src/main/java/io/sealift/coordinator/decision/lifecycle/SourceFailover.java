@@ -66,7 +66,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
               .flatMap(all -> all.stream().filter(copy -> copy.region().equals(region)).limit(1))
               .toList();
       if (sources.size() == copies.size()) {
-        // The settings may demand a more private transfer mode on the new route than on the old.
+        // If the new route's setting forbids the target's transfer mode, use the setting's mode.
         TransferMode setting =
             policy().catalog().transfer(target.account(), region, target.region());
         boolean isAllowed = target.transfer().refusalUnder(setting).isEmpty();
@@ -134,9 +134,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
   }
 
   /**
-   * Selects the base of a started copy again after its source has changed, because the new source
-   * may not be allowed to make a patch against the current base. A base with the same digest, as in
-   * a repair, is kept.
+   * Returns the disk with a newly selected base (the similar snapshot that its copy reuses), because the copy's new source might lack the right to make a patch against the old base. Returns it unchanged if it is not prepared yet, or if the base has the same digest, as in a repair.
    *
    * @param position the index of the disk in its image
    */

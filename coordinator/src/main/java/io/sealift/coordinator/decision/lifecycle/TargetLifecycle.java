@@ -156,7 +156,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
-      // Trust the source snapshot again, because it has now sent correct data.
+      // The source has sent correct data, so remove this region's mismatch report about it.
       made.source().ifPresent(from -> changes().remove(target.reporter().key(from.snapshotId())));
       state().references().replacedBy(made).ifPresent(broken -> swap(broken, made));
     }
@@ -204,8 +204,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
-      // Refuse to cancel: the post-restore comparison has already counted some of the disks, and
-      // could not recover the image if they were deleted.
+      // The comparison after the restore has already found some of the disks finished. A cancel
+      // would delete them, and the comparison could then not recover the image.
       throw RefusedException.conflict(
           "region", "%s: %s; try again later".formatted(target.region(), Restore.WAITS));
     }
@@ -287,8 +287,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting at
-   * the end needs only one journal record per disk.
+   * Removes a snapshot's segment records, and adds their bytes to the region's traffic counter. Doing so here writes that counter once per disk, instead of once per segment.
    */
   private void removeSegments(SnapshotId snapshotId) {
     long received = state().segments().uncountedTraffic(snapshotId);

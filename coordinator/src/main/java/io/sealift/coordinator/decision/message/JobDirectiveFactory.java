@@ -32,7 +32,7 @@ public final class JobDirectiveFactory {
   /**
    * Returns the directives of one job or operation; empty if neither exists.
    *
-   * @param time the current {@link EngineClock}
+   * @param time the current time by the {@link EngineClock}
    */
   public static Optional<DirectiveMessage.JobDirectives> of(
       ClusterState state, CopyJobId jobId, AgentRoster roster, Instant time) {

@@ -31,7 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds the message of a task for agents from the state, with tickets and signatures. */
+/** Turns a task of the journal into the message that agents receive, adding details from the cluster state and the tickets that the task needs.
+ * @param entries signs the catalogue entries that agents write into manifests */
 public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, TextSigner entries) {
   /** Returns the message of a task, or empty if its target no longer exists. */
   public Optional<TaskMessage> of(AgentTask task) {
@@ -125,7 +126,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         target.transfer() != TransferMode.FULL && !task.hasStalled()
             ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent())
             : Optional.empty();
-    // A base with the same digest needs no patch: only its damaged blocks are sent, in full.
+    // No patch if the base has the same digest, as in a repair: damaged blocks are sent whole.
     Optional<TransferTicket.PatchBase> patched =
         base.flatMap(state::snapshot)
             .filter(

@@ -23,8 +23,8 @@ public record TaskTicketIssuer(
 
   private static final long STEP_SECONDS = Duration.ofMinutes(5).toSeconds();
 
-  // The tickets of different jobs expire at different times, so that they are not all signed again
-  // at once.
+  // Rounds the expiry up to a five-minute step, so that signatures can be reused. The steps are
+  // shifted for each job, so that not all tickets need a new signature at once.
   private Instant expiry(AgentTask task, Duration more) {
     long offset = Math.floorMod(task.jobId().hashCode(), STEP_SECONDS);
     long least = now.plus(validity).plus(more).getEpochSecond() - offset;

@@ -148,8 +148,7 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Attaches the snapshot to its image if possible, and otherwise leaves it as a standalone
-   * snapshot.
+   * Adds the snapshot to the image that its catalogue entry describes. It stays without an image if that is impossible, as when the image belongs to another account or region.
    */
   private void place(Snapshot snapshot, CatalogEntry entry, CatalogEntry.ImageDetails described) {
     int position = described.snapshots().indexOf(snapshot.snapshotId());
@@ -195,9 +194,7 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Fails the image's unfinished target from a restored backup, because a later retry or repair may
-   * have given the image other disks. If the target is not from a backup, leaves it running and
-   * returns false.
+   * Fails the image's unfinished target if it stems from a restored backup: a retry or repair has since given the image other disks. Returns false if an ordinary target still runs.
    */
   private boolean endsOpenTarget(ImageId id) {
     Optional<TargetCopy> open =
@@ -230,8 +227,8 @@ record CatalogEntryRestorer(
     VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
     boolean isNewVersion = state().names().images(version).isEmpty();
 
-    // Restore a deleted version as withdrawn. Its catalogue entry is still validly signed, so a
-    // region could otherwise make it the latest version.
+    // A version that was deleted comes back only as withdrawn. Otherwise a region could keep its
+    // validly signed catalogue entry, and use it to make that version the latest again.
     boolean wasDeleted =
         isNewVersion
             && version.number() <= ImageNameRecord.of(state(), version.nameId()).deletedUpTo();
@@ -271,7 +268,7 @@ record CatalogEntryRestorer(
       // Withdraw a deleted or renumbered version, so that it cannot become the latest.
       ledger().changeStatus(Version.of(state(), version), Version.Status.WITHDRAWN);
     } else if (isNewVersion) {
-      // Withdraw the version if it equals a withdrawn version with another number.
+      // Withdraw the version if its build was withdrawn under another version number.
       ledger().keepWithdrawn(version);
     }
     notes.accept(

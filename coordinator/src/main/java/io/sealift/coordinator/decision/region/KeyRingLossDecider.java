@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  */
 public record KeyRingLossDecider(DecisionContext context) implements Decider {
   /**
-   * Accepts the loss, and returns the id of the operation that lists the lost keys and images.
+   * Declares the region's missing key ring, or the keys that its outdated ring lacks, lost for good. Returns the id of the operation that lists the lost keys and images.
+ * @param effect {@code TELL} for a dry run
    *
    * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the
    *     key ring is neither missing nor outdated

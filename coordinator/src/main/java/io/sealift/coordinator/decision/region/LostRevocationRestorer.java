@@ -53,8 +53,8 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
       Revocations own = Revocations.of(state(), proved.name());
       Optional<Entry> known = own.find(entry.kind(), entry.id());
       boolean isNewer = known.isEmpty() || known.get().stamp().isBefore(entry.stamp());
-      // Ignore an entry that is too old to fit into the bounded list of revocations: a later entry
-      // that undid it may have been evicted as well.
+      // The list keeps only its newest entries. Skip an entry so old that it would be dropped at
+      // once: a later entry that cancelled it might have been dropped too.
       if (isNewer && own.with(entry).entries().contains(entry)) {
         changes()
             .put(own.with(entry.with(apply(proved.name(), entry, known.flatMap(Entry::recovery)))));
@@ -65,9 +65,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
   }
 
   /**
-   * Applies one entry of a site's signed revocation list: revokes the access key, share or build,
-   * or undoes an earlier recovered revocation. Returns the record of the recovered revocation, or
-   * empty if none is in effect.
+   * Applies one entry of a site's signed revocation list. A "revoked" entry revokes its access key, share or build. Any other entry undoes the revocation that an older list has caused, which {@code earlier} describes. Returns what the lists have now revoked for this entry, if anything.
    */
   private Optional<Revocations.Recovery> apply(
       Optional<ImageNameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
@@ -124,8 +122,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
   }
 
   /**
-   * Reapplies a lost withdrawal, and returns the withdrawn version unless it was withdrawn already.
-   * Versions are matched by build, because the version number may have been reused.
+   * Withdraws again a build that a site's signed list shows as withdrawn. Versions are matched by build, because their numbers might have been reused since. Returns the version as {@code name:number}, or empty if the build was withdrawn already.
    */
   private Optional<String> withdraw(ImageNameId name, ImageNameRecord.WithdrawnBuild proved) {
     ImageNameRecord record = ImageNameRecord.of(state(), name);

@@ -96,8 +96,8 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
             || awaitsKey(operation.region()))
         && !rebuild.automatic()
         && Restore.of(state()).isEmpty()) {
-      // An administrator must confirm the rebuild like a restore, because manifests do not record
-      // which versions were pinned or withdrawn.
+      // Record a restore, so that rules release and delete nothing until an administrator confirms
+      // it. The manifests just read do not say which versions were pinned or withdrawn.
       changes()
           .put(
               new Restore(

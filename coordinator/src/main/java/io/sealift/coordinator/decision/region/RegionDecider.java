@@ -138,8 +138,8 @@ public record RegionDecider(DecisionContext context) implements Decider {
     if (record.replacedAt().isPresent()
         && RegionStore.of(state(), region).isEmpty()
         && (keepsRing || ring.isEmpty())) {
-      // An earlier request has already written off the old machine's data. Revoke access again
-      // anyway, because the last join token may have been stolen and used.
+      // The region already waits for a new machine, so its data is already marked as lost. Still
+      // revoke its access again: a thief might have joined with the previous join token.
       endAccess(record, command);
       return new DataLossRecorder(context)
           .report(

@@ -49,7 +49,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     }
     CopyJobId id = Restore.of(state()).orElseThrow().comparisonOf(region);
     Optional<Operation> before = state().operation(id);
-    // Uses the absolute difference, so that a clock that was set back does not block the region.
+    // Retry a comparison RETRY after it ended. With abs(), a clock set back cannot block this.
     boolean due =
         before.isEmpty()
             || before
@@ -165,8 +165,8 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     rights.forEach(right -> unknown.remove(right.name()));
     for (Revocations list : Revocations.all(state())) {
       for (Revocations.Entry proved : list.recovered(state()).toList()) {
-        // The administrator has listed a right that a site reported as revoked. Record a new
-        // revocation, so that it holds even if the site's report turns out to be outdated.
+        // `except` names a right that is revoked only because a site's list said so. Revoke it with
+        // a new timestamp, so that another site's later list cannot make it valid again.
         if (unknown.remove(proved.recovery().orElseThrow().subject())) {
           new RevocationLog(context).renew(list.name(), proved);
         }

@@ -57,9 +57,7 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
   }
 
   /**
-   * Accepts the first store of a region. A store of another cluster is refused, unless the journal
-   * has no snapshots. In that case the journal may have been lost and recreated, so the cluster
-   * adopts the cluster id found in the store.
+   * Records the first store of a region. Returns false instead if the store has another cluster's id and the journal has snapshots. A journal without snapshots might have been lost and created anew, so then this cluster takes over the store's cluster id.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
     Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
@@ -98,7 +96,8 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
     return operation;
   }
 
-  /** Marks all images of the region as lost, and returns the operation that lists them. */
+  /** Marks all images of the region as lost, and returns the id of the operation that lists them.
+ * @param result continues "region NAME" in the operation's summary, as in "gave up its store" */
   String giveUp(AccountId account, RegionId region, String result) {
     DataLossRecorder loss = new DataLossRecorder(context);
     DataLossRecorder.LostImages losses =

@@ -73,8 +73,8 @@ final class StoreListingReconciler implements Decider {
   }
 
   void page(ManifestPage page) {
-    // Create the accounts that own these keys only if the administrator trusts the region (--adopt
-    // all), because nothing signs the keys.
+    // No coordinator signs a key's owner, so a region could invent accounts. Create missing owners
+    // only if the administrator trusts the region (--adopt all).
     page.keys().stream()
         .filter(key -> trust.adoptsAll() && key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
@@ -104,8 +104,8 @@ final class StoreListingReconciler implements Decider {
       endPartlyFinished();
     }
     if (PreexistingSnapshotsMarker.isIn(state(), operation.region())) {
-      // Keep the store marked as unknown while it has unsigned snapshots that an administrator may
-      // still accept, so that their version numbers are not reused.
+      // Keep the marker, which stops rules from copying here, while unsigned snapshots await
+      // adoption by an administrator. Otherwise their version numbers could be reused.
       if (trust.foundUnsigned()) {
         tally =
             tally.withLine(
@@ -202,8 +202,8 @@ final class StoreListingReconciler implements Decider {
     } else {
       tally = tally.countKnown();
       if (Restore.awaitsComparison(state(), operation.region())) {
-        // Tell agents that the snapshot's images are valid again: an image may have been deleted
-        // after the backup, and agents remember that.
+        // Announce that these images may be read. If one was deleted after the backup was made,
+        // agents still remember that revocation and would refuse its tickets.
         state()
             .images()
             .usingSnapshot(id)
@@ -248,7 +248,7 @@ final class StoreListingReconciler implements Decider {
     }
   }
 
-  /** Handles an unusable manifest. In {@code reason}, untrusted text must be quoted already. */
+  /** Handles an unusable manifest. The caller must quote any agent's text in {@code reason}. */
   private void problem(ManifestProblem problem, String reason) {
     FailureCode code = problem.code();
     Optional<Snapshot> known = state().snapshot(problem.snapshotId()).filter(this::isHere);
@@ -281,8 +281,8 @@ final class StoreListingReconciler implements Decider {
                 + operation.region()
             : "";
     tally = tally.countLeftAlone(problem.snapshotId(), reason + advice);
-    // Plan another rebuild only if the snapshot's key is unusable now. With a usable key, that
-    // rebuild would start at once and fail in the same way.
+    // Note the key, so that another rebuild starts once it is usable. Skip a key that is usable
+    // already: that rebuild would start at once, and fail in the same way.
     problem
         .keyId()
         .filter(key -> !RebuildScheduler.isUsable(state(), key))

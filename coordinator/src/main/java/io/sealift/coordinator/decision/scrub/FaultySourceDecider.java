@@ -61,7 +61,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Reports the sources of a task as faulty. Returns whether its target continues from other ones.
+   * Marks the task's source snapshots as faulty, and switches the target to the best other source. Returns false if there is none.
    */
   public boolean reportAndFailOver(TargetCopy target, AgentTask task) {
     sources(target, task).forEach(source -> record(source, target.reporter()));

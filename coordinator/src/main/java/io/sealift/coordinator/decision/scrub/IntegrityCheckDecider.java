@@ -40,7 +40,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   private static final String DAMAGED =
       "the image is damaged (%s); Sealift repairs it if another region has a healthy copy";
 
-  /** Whether checks and repairs may use the region's store. */
+  /** Whether integrity checks and repairs may run in the region: it must be usable, and must not await its comparison after a restore. */
   public static boolean mayRun(ClusterState state, RegionId region) {
     return !Restore.awaitsComparison(state, region)
         && UnusableReason.ofRegion(state, region).isEmpty();
@@ -98,8 +98,8 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
         if (problems.isEmpty() && isWhole(part)) {
           check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
         }
-        // A snapshot may span several tasks, so only the task with segment 0 counts it as
-        // unchecked. A scrub's first failure always counts, so that the scrub cannot look complete.
+        // A snapshot can span several tasks, so count it as unchecked only at segment 0. But count
+        // a pass's first failure at any segment, or the pass could claim to have checked all.
         boolean isFirst = unchecked + check.reached().map(Scrub.Pass::unchecked).orElse(0L) == 0;
         if ((part.firstSegment() == 0 || isFirst)
             && !problems.isEmpty()
@@ -125,8 +125,8 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
       if (record(id, report).isEmpty()) {
         Instant started = verification.startedAt().orElse(operation.createdAt());
         passed(id, started);
-        // Only a user's verification clears mismatch reports. A scrub does not, because a hostile
-        // region can claim to pass every check.
+        // Clear the digest mismatches reported before this verification. Scrubs never clear them,
+        // or a hostile region could erase them by claiming to pass its regular checks.
         DigestMismatch.of(state(), id).stream()
             .filter(mismatch -> !mismatch.since().isAfter(started))
             .forEach(mismatch -> changes().remove(mismatch.key()));

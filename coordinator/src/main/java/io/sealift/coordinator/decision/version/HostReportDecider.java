@@ -75,7 +75,7 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
                 .map(FollowingHost::bytes)
                 .orElse(0L);
     if (added > 0 && state().counts().reportBytes(account, region) + added > MOST_BYTES) {
-      // Frees the reports about deleted images, because no command can remove them.
+      // Make room by dropping reports about deleted image names, which users cannot remove.
       FollowingHost.of(state(), account).stream()
           .filter(host -> state().names().numbers(host.nameId()).findAny().isEmpty())
           .forEach(host -> changes().remove(host.key()));

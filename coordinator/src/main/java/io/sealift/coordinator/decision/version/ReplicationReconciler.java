@@ -95,9 +95,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Records in the journal which regions have been absent for longer than the rule waits, so that a
-   * release can proceed without them at once. Otherwise the release would wait for the journal's
-   * next periodic timestamp, which can take minutes.
+   * Updates the journal's record of how long a region has been absent, as soon as that exceeds the rule's maximum wait. A release can then go ahead without the region at once, instead of minutes later at the next periodic update.
    */
   private void noteLongAbsences(ReplicationRule rule) {
     AwaitedRegions.of(state(), rule).stream()
@@ -184,8 +182,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Whether a copy should be cancelled in favour of another version or source. This is true only
-   * for a copy that has stored nothing yet, so no work is lost.
+   * Whether a rule's copy should be cancelled and replaced: either it is blocked and another source exists, or another version is next and the copy's region or source is absent. Always false if the copy is paused or has stored data, so no work is lost.
    */
   private boolean isStuck(
       ReplicationPlanner copies, Image image, TargetCopy target, Optional<VersionId> next) {

@@ -229,8 +229,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
           .remedy("to go back one version", "image rollback", named.latest().orElseThrow().id());
     }
     for (Version equal : withdrawnWith(version)) {
-      // Move `latest` back only if it points to this version. A version with the same build may be
-      // newer and still unreleased, for example after a restore.
+      // The loop covers all versions with this build, which can include newer, unreleased ones, for
+      // example after a restore. Step back only from the one that is `latest`.
       if (equal.number() == latest()) {
         stepBack(equal, force);
       }
@@ -288,8 +288,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Prepares the move of {@code latest} before a released version is withdrawn or deleted. Under a
-   * rule, {@code latest} must not move to an incomplete version.
+   * Must be called before a released version is withdrawn or deleted. If it is {@code latest} under a replication rule, steps back to an earlier release. Otherwise {@code latest} could fall to a version that required regions lack.
    */
   void leave(Version version, boolean force) {
     if (named.rule().isPresent() && version.number() == latest() && !earlier(version).isEmpty()) {

@@ -56,7 +56,7 @@ public record ArchivedJobOrOperation(
   /**
    * Returns the key of a record in the archive topic.
    *
-   * @param kind the kind of its first entity
+   * @param kind the prefix of the key: {@code CopyJob.KIND} or {@code Operation.KIND}
    */
   public static String key(String kind, AccountId account, CopyJobId id) {
     return kind + account + "/" + id;

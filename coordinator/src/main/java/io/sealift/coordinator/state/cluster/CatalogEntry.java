@@ -40,8 +40,8 @@ import java.util.regex.Pattern;
  * snapshot and its image can be recovered without the journal. A coordinator signs the entry,
  * because the region could otherwise alter it. docs/reference/formats.md lists the fields.
  *
- * @param profile only for a snapshot that was copied or taken without an image
- * @param image empty for such a snapshot
+ * @param profile the snapshot's own attributes; present only if it was copied or taken without an image
+ * @param image the image that the snapshot is a disk of, if any
  */
 public record CatalogEntry(
     AccountId owner,
@@ -101,7 +101,7 @@ public record CatalogEntry(
     }
   }
 
-  /** One disk of the image, with the fields that are needed to repair it if it is lost. */
+  /** Identifies one disk of the image, so that a repair can fetch the disk from another copy if its snapshot is lost. All such copies descend from the imported snapshot {@code origin}. */
   public record Disk(
       SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {}
 

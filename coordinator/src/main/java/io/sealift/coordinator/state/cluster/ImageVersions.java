@@ -88,8 +88,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Returns the version's region of origin: the import region or the copy source of its oldest
-   * image.
+   * Returns the region that the version came from: the one into which its oldest image was imported or, if that image is a copy, the one from which it was copied.
    */
   public RegionId originRegion(VersionId version) {
     Image oldest =
@@ -173,9 +172,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * Whether the replication rule should replace a lost image of this version, even in a region that
    * the rule does not cover.
    *
-   * <p>If the region has an image of the version, that image must be lost or have a replacement
-   * job. Otherwise, the region must have lost an older version that was imported there. The second
-   * case arises after a restore, because the backup has no record of newer images.
+   * <p>True if the region's image of the version is lost, or the rule has already started a job to replace it. If the journal has no such image, true if the region has lost an older version that was imported there. That happens after a restore: the region probably had this version too, but the backup is too old to list it.
    */
   public boolean isRefilled(VersionId version, RegionId region) {
     return in(version, region)
@@ -344,9 +341,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Whether a version has the signature that the rule requires. If the rule trusts no keys, a
-   * version that is marked {@code UNSIGNED} is still rejected, because the rule may have lost its
-   * keys in a restore or rebuild.
+   * Whether a version has the signature that the rule requires. A rule without publisher keys accepts every version, except one already marked {@code UNSIGNED}. That mark shows that signatures were once required, and a restore or rebuild might have lost the rule's keys.
    */
   public boolean isAcceptedBy(ReplicationRule rule, Version version) {
     return rule.trust().isEmpty()

@@ -88,7 +88,7 @@ public final class ExpiryIndex {
     return end(job.key(), job);
   }
 
-  // Takes the existing key string to save memory: job.key() would allocate a duplicate.
+  // Pairs an ended job's or operation's end time with its key, passed in to avoid a second string.
   private static Optional<TimestampedId<String>> end(String key, @Nullable Entity entity) {
     if (entity instanceof CopyJob job) {
       return job.finishedAt().map(at -> new TimestampedId<>(at, key));
@@ -106,7 +106,7 @@ public final class ExpiryIndex {
     return new TimestampedId<>(request.at(), request.key());
   }
 
-  /** Returns the keys of the outcomes that are older than this time. */
+  /** Returns the journal keys of the command results ({@link CommandOutcome}) that are older than this time. */
   public Stream<String> outcomesBefore(Instant time) {
     return before(outcomes, time);
   }

@@ -45,7 +45,7 @@ public final class ImageIndex {
 
   private static final Comparator<Image> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
-  /** Why an account sees an image. */
+  /** Whether an account owns an image, or another account shares the image with it. */
   public enum Relation {
     @JsonProperty("self")
     OWN,
@@ -58,8 +58,7 @@ public final class ImageIndex {
   private record BucketKey(AccountId viewer, Relation relation, ImageStatus status) {}
 
   /**
-   * The statuses of intact images. They are overridden while the region's store or key ring is
-   * missing.
+   * The statuses of images with complete, undamaged data. While the region's store or key ring is missing, such images show the status of that outage instead.
    */
   private static final Set<ImageStatus> INTACT =
       EnumSet.of(
@@ -161,7 +160,7 @@ public final class ImageIndex {
     }
   }
 
-  /** Returns the parts of a key that decide whether its images can be used. */
+  /** Returns an encryption key's state, its missing versions, and whether it is destroyed. If this list changes, the key's images can change their status. An unknown key (null) counts as enabled. */
   private static List<Object> effect(@Nullable RegionKey key) {
     return key == null
         ? List.of(KeyState.ENABLED, List.of(), false)

@@ -125,7 +125,7 @@ public final class ImageNameIndex {
     return taken;
   }
 
-  /** Returns the images that a share's subject covers now. */
+  /** Returns the existing images of the shared name or version in all regions, or the single shared image. */
   public Stream<ImageId> coveredBy(Share.Subject subject) {
     if (subject.nameId().isEmpty()) {
       return subject.imageId().stream();

@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes each region's available snapshots by digest and by sketch sample, to find equal or
- * similar disks. Results are capped, so search time does not grow with the number of snapshots.
+ * Finds a region's available snapshots that equal a disk (same digest) or resemble it (their sketches share a sampled value). Results are capped, so search time does not grow with the number of snapshots.
  */
 public final class SnapshotSimilarityIndex {
   /**

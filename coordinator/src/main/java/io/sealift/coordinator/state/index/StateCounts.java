@@ -74,7 +74,7 @@ public final class StateCounts {
     return Collections.unmodifiableMap(jobs);
   }
 
-  /** Returns the numbers of targets by region and type of state. */
+  /** Returns how many targets each region has in each state. The inner key is the state's class, such as {@code TargetState.Paused}. */
   public Map<RegionId, Map<Class<?>, Long>> targets() {
     return Collections.unmodifiableMap(targets);
   }

@@ -51,7 +51,7 @@ public final class VaultProtectionIndex {
   private void count(Snapshot snapshot, long more) {
     if (needsVault(snapshot)) {
       snapshotsUnderVault.merge(snapshot.region(), snapshot.isLost() ? 0 : more, Long::sum);
-      // A replay may read an image before its snapshots, so the images are checked again here.
+      // Recount its images: if loaded before this snapshot, they were counted as unprotected.
       for (ImageId id : imageIndex.usingSnapshot(snapshot.snapshotId())) {
         state
             .image(id)
@@ -104,7 +104,7 @@ public final class VaultProtectionIndex {
   }
 
   /**
-   * Counts these accounts' snapshots without Vault's protection, including those without an image.
+   * Counts the snapshots of {@code owners} that the region's key ring can decrypt without Vault. Snapshots that belong to no image count too.
    */
   public long unprotectedSnapshots(RegionId region, Predicate<AccountId> owners) {
     return sum(snapshots.getOrDefault(region, Map.of()), owners);

@@ -66,7 +66,7 @@ final class BucketKeyRingStorage implements KeyRingStorage {
     try {
       return files.replace(PREFIX + name, expected.map(Content::version), bytes);
     } catch (StoreException e) {
-      // Do not pause reads, because the bucket may refuse only writes.
+      // Avoid failed(), which makes reads fail fast: the bucket may refuse only writes.
       throw KmsException.unwritable(String.valueOf(e.getMessage()));
     }
   }

@@ -24,9 +24,7 @@ import java.util.stream.Stream;
  *     missing
  */
 record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> destroyed) {
-  /**
-   * The maximum length of all key descriptions together. A file that is too long could no longer be
-   * read.
+  /** The maximum length of all key descriptions together. It helps to keep the key ring's file below the 128 MiB that agents read.
    */
   static final int MAX_CHARACTERS = 2 << 20;
 
@@ -88,7 +86,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   }
 
   Optional<Entry> find(KeyId keyId) {
-    // A binary search, because each comparison with the journal looks up all keys.
+    // Binary search, since checking the ring against the journal calls this for every key.
     return SortedLists.find(keys, entry -> entry.key().keyId(), keyId);
   }
 
@@ -100,9 +98,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
             .findFirst();
   }
 
-  /**
-   * Returns the signer of the ring's backups. It is derived from a key that never leaves the ring,
-   * so all agents of the region have the same one.
+  /** Returns the signer of the ring's backups. Its signing key is derived from the first version of the region's default key, which never leaves the ring. All agents of the region share that key, and so have the same signer.
    */
   BackupSigner backupSigner() {
     return BackupSigner.derived(

@@ -51,9 +51,7 @@ final class KeyRingFileCodec {
     return newest != null && newest.usesPassword(password);
   }
 
-  /**
-   * Lets {@link #seal} skip key stretching for this random password. Any other new password is
-   * stretched.
+  /** Prepares the cipher that {@link #seal} uses for this generated password. It skips the slow key stretching, which only passwords that can be guessed need.
    */
   void prepareFor(RandomPassword password) {
     newest = PasswordCipher.withNewSalt(password, random);
@@ -80,7 +78,7 @@ final class KeyRingFileCodec {
     byte[] plain =
         ExternalMasterKey.hasSealed(file) ? decryptWithOuterKey(file) : decrypt(file, passwords);
     try {
-      // Reject unknown fields: one may restrict a key, and the next write would drop it.
+      // Reject a newer release's fields: one may restrict a key, and the next write would drop it.
       return ForwardCompatibleJson.readWhole(plain, KeyRing.class);
     } catch (NewerReleaseException e) {
       throw refusal(e);

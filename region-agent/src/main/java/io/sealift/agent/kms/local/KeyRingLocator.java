@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  * with conditional writes, and else in its directory. Safe for use by many threads.
  */
 public final class KeyRingLocator {
-  /**
-   * Finds the shared files of the region's store. Empty for a directory, or without conditional
-   * writes.
+  /** Supplies the bucket storage in which a region's agents can share their key ring. The result is empty if the store is a directory, or its S3 server lacks conditional writes.
    */
   @FunctionalInterface
   public interface SharedFilesSupplier {
@@ -38,7 +36,7 @@ public final class KeyRingLocator {
   private final InstantSource clock;
   private volatile @Nullable KeyRingStorage files;
 
-  /** Creates the location without accessing it. The clock must be monotonic. */
+  /** Creates the locator without accessing the directory, the bucket or Vault. The clock must be monotonic. */
   public KeyRingLocator(
       KeyRingSettings settings,
       SharedFilesSupplier store,
@@ -134,7 +132,7 @@ public final class KeyRingLocator {
     return whyNotShared(bucket.isPresent(), hasVault).isEmpty() ? bucket.orElseThrow() : directory;
   }
 
-  /** Returns the local directory, where the ring is before it moves into the bucket. */
+  /** Returns a locator that ignores the bucket and uses only the local directory, to read a key ring that has not been migrated to the bucket yet. */
   KeyRingLocator local() {
     return new KeyRingLocator(Optional::empty, directory, passwords, outer, clock);
   }

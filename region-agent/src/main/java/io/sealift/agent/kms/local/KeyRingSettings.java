@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param directory holds the ring, unless the region's bucket does
  * @param credential the name of a systemd credential that replaces the password file
  * @param command a shell command whose output replaces the password file
- * @param vault replaces all passwords
+ * @param vault if present, this Vault key protects the ring instead of a password
  */
 public record KeyRingSettings(
     Path directory,

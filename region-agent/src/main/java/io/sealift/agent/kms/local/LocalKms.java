@@ -40,8 +40,7 @@ public final class LocalKms implements Kms {
   private final SecureRandom random;
   private final Map<TaskId, LocalKey> unsaved = new ConcurrentHashMap<>();
 
-  /**
-   * Serves the keys of this ring. Calls fail while the directory does not hold the region's ring.
+  /** Creates a key service that uses the keys in {@code keyRing}. Its calls fail while the stored ring is missing, or is not the one accepted for the region.
    */
   public LocalKms(RegionKeyRing keyRing, InstantSource clock, SecureRandom random) {
     this.region = keyRing.region();

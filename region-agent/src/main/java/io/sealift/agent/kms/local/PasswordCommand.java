@@ -16,9 +16,7 @@ final class PasswordCommand {
 
   private PasswordCommand() {}
 
-  /**
-   * Returns a systemd credential. Outside a service, for example in {@code sudo sealift backup}, it
-   * comes from systemd's own directories.
+  /** Returns the content of a systemd credential. Outside a service, for example in {@code sudo sealift backup}, it is read from {@code /etc/credstore} or {@code /etc/credstore.encrypted}.
    *
    * @param directory the value of {@code CREDENTIALS_DIRECTORY}
    */
@@ -47,8 +45,8 @@ final class PasswordCommand {
    * messages call the command {@code name}.
    */
   static byte[] output(String name, String... command) throws IOException {
-    // Pass on secret environment variables, except Sealift's own, for the password manager. After
-    // dropping root privileges, pass on no secrets: the services could read them in /proc.
+    // A password manager may need secret environment variables, so hide only Sealift's own.
+// After a switch from root to the service user, hide all: that user can read /proc.
     Process process =
         Subprocesses.builder(
                 List.of(command),

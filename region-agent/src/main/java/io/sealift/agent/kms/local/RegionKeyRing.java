@@ -90,9 +90,7 @@ public final class RegionKeyRing {
     stored.moveIn(region(), known.ring().ringId());
   }
 
-  /**
-   * Returns why the external master key does not work. A working key is tested at most once a
-   * minute.
+  /** Returns why the external master key (Vault) cannot decrypt the key ring. Empty if it can, or if the region has none. A working key is tested at most once a minute.
    */
   public Optional<String> outerProblem() {
     return stored.outerProblem();
@@ -140,9 +138,7 @@ public final class RegionKeyRing {
     return stored.recent().backupSigner().publicKey();
   }
 
-  /**
-   * Returns the ring for a backup. Empty if the ring is not the one that the journal names, or is
-   * outdated, because its backup would replace a better backup.
+  /** Returns a copy of the key ring to back up. Empty if the ring is not the one that the journal names, or lacks known key versions. A backup of such a ring could displace an earlier backup that still has those keys.
    *
    * @throws KmsException if there is no ring, or no password opens it
    */
@@ -257,8 +253,7 @@ public final class RegionKeyRing {
     }
   }
 
-  /**
-   * Refuses a key if its directive needs a newer release, because that directive may disable it.
+  /** Throws if the latest directive about this key can be read only by a newer Sealift release. That directive might disable the key, so the key must not be used.
    */
   void requireUnderstood(KeyId keyId) throws KmsException {
     refuseIf(known.needsUpgrade(keyId));
@@ -287,8 +282,8 @@ public final class RegionKeyRing {
           "%s does not hold the key ring of region %s".formatted(place, region()));
     }
     if (known.needsUpgrade(found).isPresent()) {
-      // Do not rotate or destroy keys: a directive that this release cannot read may cancel a
-      // deletion, or name versions that this ring lacks.
+      // A key directive needs a newer Sealift. It may cancel a deletion or name key versions that
+// this ring lacks, so neither destroy nor rotate keys.
       return expected.withStates(found);
     }
     KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());

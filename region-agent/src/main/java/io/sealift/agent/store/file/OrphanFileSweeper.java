@@ -109,7 +109,7 @@ final class OrphanFileSweeper implements Runnable {
     return snapshots.stream().filter(snapshot -> !clean.containsKey(snapshot)).toList();
   }
 
-  // A damaged manifest must not prevent the sweep of other snapshots.
+  // Also sweeps the snapshot. Only logs errors, so one bad manifest does not end the sweep.
   private boolean isCommitted(SnapshotId snapshot) {
     try {
       return sweepCommitted(snapshot);
@@ -122,7 +122,7 @@ final class OrphanFileSweeper implements Runnable {
   private boolean sweepCommitted(SnapshotId snapshot) throws StoreException {
     Instant old = rules.clock().instant().minus(rules.strayAge());
     @Nullable Instant known = clean.remove(snapshot);
-    // Read the time before the files are listed, so that no later change is missed.
+    // Read the modification time before listing, so the next sweep sees any later change.
     Optional<Instant> changed = store.changedAt(snapshot);
     if (changed.isPresent() && changed.get().equals(known)) {
       clean.put(snapshot, changed.get());

@@ -91,9 +91,7 @@ final class BucketStore implements SegmentStore {
     }
   }
 
-  /**
-   * Probes the bucket, and always returns true. The store never counts as lost, because a server
-   * that starts may lack its objects for a while.
+  /** Probes the bucket, and always returns true, meaning that the agent still has its store. Missing objects prove no loss, because a restarting S3 server may not show them for a while.
    */
   @Override
   public boolean checkHealth() {
@@ -114,7 +112,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public void requireWorking(StoreException problem) throws StoreException {
-    // A snapshot that needs a newer release must not stop the work on the others.
+    // NEEDS_UPGRADE counts as an outage, but affects only one snapshot, not the whole store.
     if (problem.code().isOutage() && problem.code() != FailureCode.NEEDS_UPGRADE) {
       throw problem;
     }

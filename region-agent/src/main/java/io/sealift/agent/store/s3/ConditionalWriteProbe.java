@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 
 /**
  * Tests whether a server supports conditional writes ({@code If-Match}, {@code If-None-Match}).
- * Some servers ignore them and answer 200, and others check them before they take a lock.
+ * Some servers ignore them and answer 200, and others do not check and write atomically, so that several concurrent writers can succeed.
  */
 final class ConditionalWriteProbe {
   /**
@@ -61,7 +61,7 @@ final class ConditionalWriteProbe {
   private boolean run() throws StoreException {
     ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
     try {
-      // The first race creates the object, and the second one replaces it.
+      // Let writers race twice: to create the object (If-None-Match), then to replace it.
       for (int race = 0; race < 2; race++) {
         if (winners(threads, bucket.read(name).map(ConditionalFileStorage.Content::version)) != 1) {
           return false;
@@ -85,7 +85,7 @@ final class ConditionalWriteProbe {
 
   private int winners(ExecutorService threads, Optional<String> version)
       throws InterruptedException, ExecutionException {
-    // Each writer sends random bytes, because equal bytes would have the same ETag.
+    // Write random bytes: equal bytes would keep the ETag, and let several writers succeed.
     Callable<Boolean> writer =
         () ->
             bucket.replace(

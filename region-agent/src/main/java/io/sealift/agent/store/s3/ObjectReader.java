@@ -54,7 +54,8 @@ final class ObjectReader implements StoredFile {
   private long end;
   private long rowStart;
 
-  /** Requests the first range. {@code name} is the segment's name for users. */
+  /** Opens the object by requesting the range {@code first}, whose response also gives the object's length.
+ * @param name what error messages call the segment */
   ObjectReader(
       BucketUrl url,
       String name,
@@ -85,8 +86,8 @@ final class ObjectReader implements StoredFile {
       throw StoreException.ofSegment(
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
-    // Track failures under the read's end offset. A failure under the start offset would be
-    // cleared each time the object is successfully reopened there.
+    // Identify this read by its end offset. Opening the object is tracked by start offset, so
+// each successful reopening would otherwise reset this read's failure record.
     unreadable.read(name, position + target.remaining(), () -> fill(target, position));
   }
 
@@ -106,8 +107,8 @@ final class ObjectReader implements StoredFile {
         receive(target);
       } catch (IOException | UncheckedIOException | SdkException e) {
         abort();
-        // Fail only if this call has opened the response stream. A stream from an earlier read is
-        // requested again, because servers disconnect a reader that pauses.
+        // Servers disconnect idle readers, so if the stream is from an earlier read, loop and
+// request the range again. Only the failure of a fresh stream is an error.
         if (isNew) {
           throw BucketErrors.of("read", url, e);
         }

@@ -75,8 +75,7 @@ final class ScratchSpace {
     return spareFiles;
   }
 
-  /**
-   * Opens the file of an attempt. It outlasts the attempt, so that a later one can use its bytes.
+  /** Creates the local file into which an attempt writes its segment. The file is in the transfer cache, and stays after closing, so that a later attempt can resume from it.
    */
   FileChannel newFile(SnapshotId snapshot, SegmentFileName name) throws StoreException {
     try {
@@ -90,7 +89,7 @@ final class ScratchSpace {
     }
   }
 
-  /** Opens a file that has no name, so that a killed agent leaves nothing behind. */
+  /** Opens a temporary file that is unlinked at once ({@code DELETE_ON_CLOSE} on Unix), so that a killed agent leaves nothing behind. */
   private FileChannel newFile() throws StoreException {
     try {
       return FileChannel.open(
@@ -184,9 +183,7 @@ final class ScratchSpace {
     notifyAll();
   }
 
-  /**
-   * Reports an error of the scratch disk as an outage, so that the copy waits: another agent may
-   * have space, and deleting images would not help.
+  /** Converts an error of the scratch disk, even a full disk, into {@code STORE_UNAVAILABLE}, so that the copy waits. {@code NO_SPACE} would mislead: another agent may have scratch space, and deleting images from the bucket frees none.
    */
   static StoreException failed(IOException cause) {
     return new StoreException(

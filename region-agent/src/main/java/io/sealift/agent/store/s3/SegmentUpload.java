@@ -26,7 +26,7 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration HUNG = Duration.ofMinutes(2);
 
-  /** Stores the complete file. */
+  /** Uploads the finished scratch file to the bucket. */
   @FunctionalInterface
   interface Destination {
     /**
@@ -146,9 +146,7 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
     }
   }
 
-  /**
-   * Streams the scratch file, and checks the stop signal for each read. So a slow upload does not
-   * count as hung, and a cancel ends it.
+  /** Streams the scratch file to the S3 client. Each read checks the stop signal, so that a cancel ends the upload, and records progress, so that a slow upload is not taken for a hung one.
    */
   private final class FileBytes extends InputStream {
     private long position;
