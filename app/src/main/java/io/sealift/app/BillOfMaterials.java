@@ -17,7 +17,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
-/** A build step that adds the licences from {@code THIRD-PARTY.txt} to Maven's software bill of materials, {@code bom.json}, so that the two agree. Fails unless {@code THIRD-PARTY.txt} lists exactly the libraries that Sealift ships.
+/**
+ * A build step that adds the licences from {@code THIRD-PARTY.txt} to Maven's software bill of
+ * materials, {@code bom.json}, so that the two agree. Fails unless {@code THIRD-PARTY.txt} lists
+ * exactly the libraries that Sealift ships.
  */
 final class BillOfMaterials {
   private final ThirdPartyLicenceList list;

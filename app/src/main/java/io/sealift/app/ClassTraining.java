@@ -47,7 +47,9 @@ final class ClassTraining {
   private static final List<String> COMMANDS =
       List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
 
-  /** Matches the class files that the training loads explicitly. Real commands need them in the JVM's class data sharing archive, but the training's commands do not reach them.
+  /**
+   * Matches the class files that the training loads explicitly. Real commands need them in the
+   * JVM's class data sharing archive, but the training's commands do not reach them.
    */
   private static final String FURTHER_CLASSES =
       "io/sealift/(model|protocol/(api|view)|security/cipher|blocks/\\w+|net/http|client/(disk|site|transfer))/[\\w$]+\\.class";

@@ -15,7 +15,10 @@ import java.util.Optional;
 public final class ApiConnectionDiagnosis {
   private ApiConnectionDiagnosis() {}
 
-  /** Probes the network path to {@code api} to explain {@code failure}, a failed connection. Returns normally if it finds no fault. This is slow, so only setup commands use it. The probe sends no secret, so it can accept any certificate.
+  /**
+   * Probes the network path to {@code api} to explain {@code failure}, a failed connection. Returns
+   * normally if it finds no fault. This is slow, so only setup commands use it. The probe sends no
+   * secret, so it can accept any certificate.
    *
    * @throws NoCoordinatorException if it finds a fault in the network path
    */

@@ -37,7 +37,9 @@ public record ClientSettings(
    */
   private static final String INLINE = "base64:";
 
-  /** Matches the API paths on which an administrator can act for another account, with the query parameter {@code account}. All others are cluster-wide, or concern the caller's access key.
+  /**
+   * Matches the API paths on which an administrator can act for another account, with the query
+   * parameter {@code account}. All others are cluster-wide, or concern the caller's access key.
    */
   private static final Pattern PATHS_OF_ACCOUNTS =
       Pattern.compile("/v1/(images|names|versions|lookup|jobs|operations|keys)(/.*)?");

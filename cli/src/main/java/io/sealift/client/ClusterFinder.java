@@ -79,7 +79,9 @@ public final class ClusterFinder {
       Optional<Path> trial,
       BooleanSupplier isStopped) {}
 
-  /** The {@code SEALIFT_*} variables that give a cluster's address and access key, and where they were found. {@code directory} is the trial cluster's directory, if the address came from one.
+  /**
+   * The {@code SEALIFT_*} variables that give a cluster's address and access key, and where they
+   * were found. {@code directory} is the trial cluster's directory, if the address came from one.
    */
   private record Variables(
       Map<String, String> values,

@@ -40,7 +40,10 @@ final class OutageTracker {
     this.reached = reached;
   }
 
-  /** Whether the coordinator has responded at least once, or was declared running in the constructor. Only then is an outage worth waiting out. */
+  /**
+   * Whether the coordinator has responded at least once, or was declared running in the
+   * constructor. Only then is an outage worth waiting out.
+   */
   boolean isReached() {
     return reached;
   }

@@ -24,10 +24,15 @@ import javax.net.ssl.SSLSocketFactory;
  * @param authorities all CA certificates that the cluster trusts, as in its {@code ca.pem}
  */
 public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> authorities) {
-  /** Fetches the server's CA certificate, checks it against the pinned fingerprint, and uses it to authenticate the server. Sends no secret.
- * @param isPinned recognizes the authority by its fingerprint
- * @return empty if the server belongs to another cluster
- * @throws CommandFailure if the server presents the pinned CA certificate but fails the TLS check, as a man in the middle would */
+  /**
+   * Fetches the server's CA certificate, checks it against the pinned fingerprint, and uses it to
+   * authenticate the server. Sends no secret.
+   *
+   * @param isPinned recognizes the authority by its fingerprint
+   * @return empty if the server belongs to another cluster
+   * @throws CommandFailure if the server presents the pinned CA certificate but fails the TLS
+   *     check, as a man in the middle would
+   */
   public static Optional<PinnedCoordinatorEndpoint> at(
       URI url, Predicate<X509Certificate> isPinned, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {

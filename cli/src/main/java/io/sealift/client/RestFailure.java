@@ -86,7 +86,11 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
             ""));
   }
 
-  /** Whether the server refused the request for this reason. Pass only a reason that has a {@link RefusalReason#publishedName}, because responses carry only those; any other makes this method throw. */
+  /**
+   * Whether the server refused the request for this reason. Pass only a reason that has a {@link
+   * RefusalReason#publishedName}, because responses carry only those; any other makes this method
+   * throw.
+   */
   public boolean is(RefusalReason reason) {
     return error
         .flatMap(ErrorJson::reason)
@@ -121,7 +125,10 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
     return status < FIRST_SERVER_ERROR;
   }
 
-  /** Whether the response means that the cluster is temporarily down: a proxy could not reach any coordinator, or the coordinator could not use Kafka. */
+  /**
+   * Whether the response means that the cluster is temporarily down: a proxy could not reach any
+   * coordinator, or the coordinator could not use Kafka.
+   */
   boolean isOutage() {
     return GATEWAY_ERRORS.contains(status) && (error.isEmpty() || field().equals("coordinator"));
   }
@@ -139,7 +146,10 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
     return error.flatMap(ErrorJson::field).orElse("");
   }
 
-  /** Returns the error code from the response's body, or a code such as {@code Http502} if the body has none. */
+  /**
+   * Returns the error code from the response's body, or a code such as {@code Http502} if the body
+   * has none.
+   */
   public String code() {
     return error.map(known -> known.code().text()).orElse("Http" + status);
   }

@@ -41,8 +41,13 @@ public final class SavedContexts {
     this.contexts = contexts;
   }
 
-  /** Loads the saved contexts from {@code contexts.json} in the user's configuration directory.
- * @throws CommandFailure with {@code FAILED} if the file is unreadable, damaged or needs a newer Sealift, or {@code REFUSED} if this process runs as root and another user could have changed the file */
+  /**
+   * Loads the saved contexts from {@code contexts.json} in the user's configuration directory.
+   *
+   * @throws CommandFailure with {@code FAILED} if the file is unreadable, damaged or needs a newer
+   *     Sealift, or {@code REFUSED} if this process runs as root and another user could have
+   *     changed the file
+   */
   public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
     Optional<Path> file = directory(environment).map(own -> own.resolve("contexts.json"));
     SortedMap<String, Map<String, String>> contexts = new TreeMap<>();
@@ -70,7 +75,10 @@ public final class SavedContexts {
     }
   }
 
-  /** Returns {@code $XDG_CONFIG_HOME/sealift}, or else {@code $HOME/.config/sealift}, whether or not it exists. Empty if neither variable is set. */
+  /**
+   * Returns {@code $XDG_CONFIG_HOME/sealift}, or else {@code $HOME/.config/sealift}, whether or not
+   * it exists. Empty if neither variable is set.
+   */
   public static Optional<Path> directory(Map<String, String> environment) {
     String configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
     String home = environment.getOrDefault("HOME", "");
@@ -86,13 +94,20 @@ public final class SavedContexts {
     return current;
   }
 
-  /** Maps each context's name to its {@code SEALIFT_*} variables, from which {@link ClientSettings} are built. */
+  /**
+   * Maps each context's name to its {@code SEALIFT_*} variables, from which {@link ClientSettings}
+   * are built.
+   */
   public SortedMap<String, Map<String, String>> all() {
     return Collections.unmodifiableSortedMap(contexts);
   }
 
-  /** Returns the settings of the named context (a saved login), as a map of {@code SEALIFT_*} variables.
- * @throws CommandFailure with {@code NOT_FOUND} for an unknown context */
+  /**
+   * Returns the settings of the named context (a saved login), as a map of {@code SEALIFT_*}
+   * variables.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+   */
   public Map<String, String> variables(String name) throws CommandFailure {
     Map<String, String> variables = contexts.get(name);
     if (variables == null) {

@@ -38,7 +38,10 @@ public final class TrialClusterStartupLock implements Closeable {
     return new TrialClusterStartupLock(directory.resolve("start.lock"), 0);
   }
 
-  /** Returns the lock that a trial cluster holds while it listens on this port. If the lock is free, whatever listens on the port could be another local user's program that poses as the cluster. */
+  /**
+   * Returns the lock that a trial cluster holds while it listens on this port. If the lock is free,
+   * whatever listens on the port could be another local user's program that poses as the cluster.
+   */
   public static TrialClusterStartupLock listening(Path directory, int port) {
     return new TrialClusterStartupLock(directory.resolve("port.lock"), port);
   }
@@ -65,7 +68,10 @@ public final class TrialClusterStartupLock implements Closeable {
     return this;
   }
 
-  /** Whether the lock file exists, that is, a cluster has taken this lock at least once. To learn whether the lock is held now, use {@link #isSet}. */
+  /**
+   * Whether the lock file exists, that is, a cluster has taken this lock at least once. To learn
+   * whether the lock is held now, use {@link #isSet}.
+   */
   public boolean isInUse() {
     return Files.isRegularFile(file);
   }

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names something that a ticket depends on: {@code access-key/ID}, {@code key/ID}, {@code image/ID} or {@code share/ID}. When such a right is withdrawn, for example by disabling the key or revoking the share, all tickets that list it become invalid.
+ * Names something that a ticket depends on: {@code access-key/ID}, {@code key/ID}, {@code image/ID}
+ * or {@code share/ID}. When such a right is withdrawn, for example by disabling the key or revoking
+ * the share, all tickets that list it become invalid.
  */
 public record AccessRight(@JsonValue String name) {
   private static final String ACCESS_KEY = "access-key/";

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names the data key of a snapshot, because two attempts to prepare the same snapshot create different keys.
- * The id is part of the authenticated data of every block. Form: {@code c-} and up to 32 lower-case
- * letters or digits.
+ * Names the data key of a snapshot, because two attempts to prepare the same snapshot create
+ * different keys. The id is part of the authenticated data of every block. Form: {@code c-} and up
+ * to 32 lower-case letters or digits.
  */
 public record DataKeyId(@JsonValue String value) implements ComparableId<DataKeyId> {
   public static final String PREFIX = "c-";

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Refers to a key of a region's key service: a customer key by its id, or one of the two built-in keys of every region, {@link #DEFAULT} and {@link #SERVICE}, by its alias.
+ * Refers to a key of a region's key service: a customer key by its id, or one of the two built-in
+ * keys of every region, {@link #DEFAULT} and {@link #SERVICE}, by its alias.
  */
 public record KeyReference(@JsonValue String value) {
   /** The region's default key, for images without a chosen key. */

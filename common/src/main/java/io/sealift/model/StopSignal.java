@@ -20,12 +20,16 @@ public interface StopSignal {
   void check() throws FailureException;
 
   /**
-   * Whether the agent has already reported this work as failed because it hangs. Other work can then take its slots, although its thread has not ended.
+   * Whether the agent has already reported this work as failed because it hangs. Other work can
+   * then take its slots, although its thread has not ended.
    */
   default boolean isGivenUp() {
     return false;
   }
 
-  /** Marks the start or end of an upload to S3. If the work hangs in between, it fails with {@code STORE_UNAVAILABLE} instead of {@code STALLED}. */
+  /**
+   * Marks the start or end of an upload to S3. If the work hangs in between, it fails with {@code
+   * STORE_UNAVAILABLE} instead of {@code STALLED}.
+   */
   default void uploading(boolean isUploading) {}
 }

@@ -72,8 +72,10 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
   }
 
   /**
-   * Whether {@code text} is a valid hexadecimal field of the header. 
- * @param forbidden the field's one invalid value, such as an all-zero id. It also gives the required length
+   * Whether {@code text} is a valid hexadecimal field of the header.
+   *
+   * @param forbidden the field's one invalid value, such as an all-zero id. It also gives the
+   *     required length
    */
   private static boolean isHexOtherThan(String text, String forbidden) {
     return Hex.hasDigits(text, forbidden.length()) && !text.equals(forbidden);

@@ -51,7 +51,9 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
     return key;
   }
 
-  /** Called for each account record read from the journal. Once a record contains the access key from this coordinator's key file, this class stops adding that key to the account.
+  /**
+   * Called for each account record read from the journal. Once a record contains the access key
+   * from this coordinator's key file, this class stops adding that key to the account.
    */
   synchronized void seen(Account account) {
     if (account.accessKeys().stream().anyMatch(this::isOwn)) {

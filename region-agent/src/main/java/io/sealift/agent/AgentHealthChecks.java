@@ -42,7 +42,10 @@ public record AgentHealthChecks(RegionAgentSettings settings) {
     return reserves;
   }
 
-  /** Starts a disk check for each of the agent's {@link #directories}, and a check of its Kafka client certificate. Used by the agent itself. */
+  /**
+   * Starts a disk check for each of the agent's {@link #directories}, and a check of its Kafka
+   * client certificate. Used by the agent itself.
+   */
   void startMachineChecks(CheckRunner list) {
     directories()
         .forEach(

@@ -69,7 +69,8 @@ final class AgentLifecycleStatus {
   }
 
   /**
-   * Records that the agent no longer takes tasks. Returns whether it took tasks until now: false if it never joined the cluster, or was already stopped.
+   * Records that the agent no longer takes tasks. Returns whether it took tasks until now: false if
+   * it never joined the cluster, or was already stopped.
    */
   boolean stopTasks() {
     return takesTasks.getAndSet(false);

@@ -182,7 +182,9 @@ final class KeyRingMonitor implements AutoCloseable {
   }
 
   /**
-   * Compares the key ring with the journal, and returns the report for the coordinator. First creates a missing ring if {@link #mayCreate} allows it. A missing or wrong ring is described in the report; only an outage of Vault or the bucket throws.
+   * Compares the key ring with the journal, and returns the report for the coordinator. First
+   * creates a missing ring if {@link #mayCreate} allows it. A missing or wrong ring is described in
+   * the report; only an outage of Vault or the bucket throws.
    */
   private KeyRingChecked check(boolean starting) throws KmsException {
     KeyRingAccepted accepted = known.ring();

@@ -107,12 +107,14 @@ public record RegionAgentSettings(
    *
    * @param slots attempts that may run at once
    * @param sweepPeriod time between two scans of the store for leftover files
-   * @param strayAge how old a finished snapshot's file that its manifest does not list must be before it is deleted
+   * @param strayAge how old a finished snapshot's file that its manifest does not list must be
+   *     before it is deleted
    * @param stopGrace how long running attempts and transfers may continue after the agent is asked
    *     to stop
    * @param storeReserve bytes that copies leave free on the store's disk
    * @param stallTimeout how long an attempt may hang before it is given up; whole seconds
-   * @param restAfter how long the agent must be idle before it reduces its Kafka traffic; only tests change it
+   * @param restAfter how long the agent must be idle before it reduces its Kafka traffic; only
+   *     tests change it
    */
   @RecordBuilder
   public record Limits(

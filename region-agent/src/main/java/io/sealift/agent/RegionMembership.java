@@ -19,7 +19,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whether this agent may work for its region. It must not if the region was removed, another machine has its id, or the store supports only one agent and another one runs. Safe for use by many threads. */
+/**
+ * Decides whether this agent may work for its region. It must not if the region was removed,
+ * another machine has its id, or the store supports only one agent and another one runs. Safe for
+ * use by many threads.
+ */
 final class RegionMembership {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionMembership.class);
   private static final int QUIET_CLAIMS = 3;

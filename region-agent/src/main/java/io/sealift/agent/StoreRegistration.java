@@ -37,7 +37,8 @@ final class StoreRegistration implements AutoCloseable {
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * How many times the agent asks the coordinators to accept a store that is marked with another cluster's id, before the agent's start fails.
+   * How many times the agent asks the coordinators to accept a store that is marked with another
+   * cluster's id, before the agent's start fails.
    */
   private static final int FOREIGN_OFFERS = 20;
 
@@ -117,7 +118,10 @@ final class StoreRegistration implements AutoCloseable {
         writes.problem());
   }
 
-  /** Waits until a coordinator has accepted the store. Fails if the journal records a different store for this region. {@code waits} receives status messages for the operator. */
+  /**
+   * Waits until a coordinator has accepted the store. Fails if the journal records a different
+   * store for this region. {@code waits} receives status messages for the operator.
+   */
   void await(StoreAcceptanceTracker admission, Consumer<String> waits)
       throws StoreException, InterruptedException {
     StoreIdentityFile marker = opened.marker();

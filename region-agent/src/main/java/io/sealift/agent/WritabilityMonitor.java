@@ -20,7 +20,8 @@ final class WritabilityMonitor {
   private static final Logger LOGGER = LoggerFactory.getLogger(WritabilityMonitor.class);
 
   /**
-   * While there is no problem, only one in this many checks makes a test write. That is once a minute, as often as the agent writes its view to disk anyway.
+   * While there is no problem, only one in this many checks makes a test write. That is once a
+   * minute, as often as the agent writes its view to disk anyway.
    */
   private static final int QUIET_CHECKS = 30;
 

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the broker's memory and work for unauthenticated clients, and for each site. A user's own Kafka client, which belongs to an access key, is limited like a site. Kafka's own limits are the same for all clients, so an attacker who
- * reaches them locks everybody out. Thread-safe.
+ * Limits the broker's memory and work for unauthenticated clients, and for each site. A user's own
+ * Kafka client, which belongs to an access key, is limited like a site. Kafka's own limits are the
+ * same for all clients, so an attacker who reaches them locks everybody out. Thread-safe.
  */
 final class BrokerConnectionLimiter {
   /** The window of all rate limits. A TLS handshake times out after one to two periods. */
@@ -54,7 +55,9 @@ final class BrokerConnectionLimiter {
    */
   private static final int SITE_BYTES = 4 << 20;
 
-  /** The bytes per rate-limiting period for a site that has no Kafka ACLs, such as a removed one. It is just enough for the site to send a request and receive Kafka's authorization error.
+  /**
+   * The bytes per rate-limiting period for a site that has no Kafka ACLs, such as a removed one. It
+   * is just enough for the site to send a request and receive Kafka's authorization error.
    */
   private static final int REFUSED_SITE_BYTES = 256 << 10;
 

@@ -48,7 +48,9 @@ final class BrokerStorage {
 
   private static final Pattern FORMAT_MARK = Pattern.compile("sealift-format-(\\d{1,4})-?(.*)");
 
-  /** The name of a marker file that records Sealift's data format. The number is in the name and the file is empty, so a power cut cannot corrupt it.
+  /**
+   * The name of a marker file that records Sealift's data format. The number is in the name and the
+   * file is empty, so a power cut cannot corrupt it.
    */
   private static final String CURRENT_FORMAT = "sealift-format-" + DataFormat.CURRENT;
 

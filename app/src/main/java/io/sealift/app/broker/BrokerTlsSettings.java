@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
-/** The broker settings that require a client certificate from the cluster's authority (mutual TLS), and enforce Kafka's ACLs.
+/**
+ * The broker settings that require a client certificate from the cluster's authority (mutual TLS),
+ * and enforce Kafka's ACLs.
  *
  * @param keyStore the broker's key and certificate, in one PEM file
  * @param authorities the trusted certificates, in one PEM file

@@ -103,7 +103,8 @@ public final class EmbeddedKafka implements AutoCloseable {
   /**
    * Starts a broker that accepts remote clients over mutual TLS.
    *
-   * @param host the name under which clients reach this machine; with 127.0.0.1, the broker accepts only local connections
+   * @param host the name under which clients reach this machine; with 127.0.0.1, the broker accepts
+   *     only local connections
    * @throws IOException with the reason, if the broker does not start
    */
   public static EmbeddedKafka startSecured(
@@ -254,7 +255,10 @@ public final class EmbeddedKafka implements AutoCloseable {
     };
   }
 
-  /** Logs the reason, and halts the JVM with exit code 1, as a standalone Kafka does after a fatal error. */
+  /**
+   * Logs the reason, and halts the JVM with exit code 1, as a standalone Kafka does after a fatal
+   * error.
+   */
   private static void end(String reason) {
     LOGGER.atError().addKeyValue("reason", reason).log("kafka ends this process");
     Runtime.getRuntime().halt(1);

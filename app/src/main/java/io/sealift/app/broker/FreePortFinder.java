@@ -56,7 +56,10 @@ public final class FreePortFinder {
     }
   }
 
-  /** Returns a free port other than {@code chosen}. That port is one that the caller has picked but not bound yet, so it still looks free. */
+  /**
+   * Returns a free port other than {@code chosen}. That port is one that the caller has picked but
+   * not bound yet, so it still looks free.
+   */
   public static int anyBut(int chosen) throws IOException {
     int port = any();
     while (port == chosen) {

@@ -59,7 +59,10 @@ final class KafkaRequestFilter {
     this.checksRecords = checksRecords;
   }
 
-  /** Creates the filter for a user's own Kafka client, as opposed to a region agent. For produce requests, it checks the size but not the records, because third-party clients compress them and use older protocol versions.
+  /**
+   * Creates the filter for a user's own Kafka client, as opposed to a region agent. For produce
+   * requests, it checks the size but not the records, because third-party clients compress them and
+   * use older protocol versions.
    */
   static KafkaRequestFilter ofProducer() {
     return new KafkaRequestFilter(false);

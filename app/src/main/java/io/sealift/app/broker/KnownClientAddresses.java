@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Remembers in a file which Kafka user has connected from which IP address, so that a known client can be recognized before its TLS handshake. Not thread-safe. */
+/**
+ * Remembers in a file which Kafka user has connected from which IP address, so that a known client
+ * can be recognized before its TLS handshake. Not thread-safe.
+ */
 final class KnownClientAddresses {
   private static final Logger LOGGER = LoggerFactory.getLogger(KnownClientAddresses.class);
 

@@ -18,7 +18,10 @@ final class MonotonicKafkaTime implements Time {
   private static final long LONGEST_STOP_MILLIS = TimeUnit.DAYS.toMillis(7);
   private static final long LEAST_JUMP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-  /** Kafka's {@code meta.properties}, which Kafka never rewrites. This clock regularly saves its value as the file's modification time, so that the next start knows when the broker last ran, even if the system clock is wrong.
+  /**
+   * Kafka's {@code meta.properties}, which Kafka never rewrites. This clock regularly saves its
+   * value as the file's modification time, so that the next start knows when the broker last ran,
+   * even if the system clock is wrong.
    */
   private final File note;
 
@@ -26,7 +29,10 @@ final class MonotonicKafkaTime implements Time {
   private long lead;
   private long notedAt = agreedAt - LEAST_JUMP_MILLIS - 1;
 
-  /** Creates the clock, normally at the system time. A system time more than a week after the broker's last run is suspect: the clock then starts at the time of that run, and catches up only after an hour.
+  /**
+   * Creates the clock, normally at the system time. A system time more than a week after the
+   * broker's last run is suspect: the clock then starts at the time of that run, and catches up
+   * only after an hour.
    */
   MonotonicKafkaTime(Path logDirectory) {
     note = logDirectory.resolve("meta.properties").toFile();

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the text of {@code doctor --report}. It includes no settings file verbatim, and secrets are
- * redacted from the whole text. Confined to one thread.
+ * Builds the text of {@code doctor --report}. It includes no settings file verbatim, and secrets
+ * are redacted from the whole text. Confined to one thread.
  */
 final class BugReport {
   /**

@@ -31,7 +31,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The {@code doctor} checks for one login: the API responds, accepts the access key, and the agents of the key's regions are reachable.
+/**
+ * The {@code doctor} checks for one login: the API responds, accepts the access key, and the agents
+ * of the key's regions are reachable.
  *
  * @param followed the region that this login must reach, if that is known
  */
@@ -131,7 +133,10 @@ record LoginChecks(
         : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
   }
 
-  /** Extends the advice of a failed port check: inside the head office's LAN, the router may not forward the public address (no hairpin NAT), so the user needs an entry in {@code /etc/hosts}. Returns other results unchanged.
+  /**
+   * Extends the advice of a failed port check: inside the head office's LAN, the router may not
+   * forward the public address (no hairpin NAT), so the user needs an entry in {@code /etc/hosts}.
+   * Returns other results unchanged.
    */
   private static CheckResult withRouter(CheckResult line) {
     return line.hasFailed() && line.check().equals("port")

@@ -65,7 +65,10 @@ final class RoleChecks {
     this.environment = environment;
   }
 
-  /** Whether the checks found this machine's coordinator or broker down. A check of the user's login to that cluster would then fail too. */
+  /**
+   * Whether the checks found this machine's coordinator or broker down. A check of the user's login
+   * to that cluster would then fail too.
+   */
   boolean isServerDown() {
     return isServerDown || isKafkaDown;
   }
@@ -151,7 +154,10 @@ final class RoleChecks {
         });
   }
 
-  /** Tests whether the coordinator's public URL, which joining sites use, is reachable. A failure is reported as "not checked", because many routers do not let a machine reach its own public address (no hairpin NAT).
+  /**
+   * Tests whether the coordinator's public URL, which joining sites use, is reachable. A failure is
+   * reported as "not checked", because many routers do not let a machine reach its own public
+   * address (no hairpin NAT).
    */
   private static CheckResult publicAddress(URI url) throws IOException {
     Endpoint address = Urls.server(url);

@@ -125,7 +125,10 @@ final class SystemCommandRunner {
         .orElse("this user finds no cause in the journal");
   }
 
-  /** Checks that a systemd service can write to the directory, and returns {@code ifWritable} if so. Tests inside the service's mount namespace, because the service still sees the mounts from the time of its start.
+  /**
+   * Checks that a systemd service can write to the directory, and returns {@code ifWritable} if so.
+   * Tests inside the service's mount namespace, because the service still sees the mounts from the
+   * time of its start.
    */
   static CheckResult checkAsService(String unit, Path directory, CheckResult ifWritable) {
     if (!EffectiveUser.isSwitched() || !hasSystemd()) {
@@ -164,7 +167,10 @@ final class SystemCommandRunner {
     return CheckResult.failed("service", unit + " does not run", "systemctl enable --now " + unit);
   }
 
-  /** Checks that the system clock is synchronized by NTP. This is the fallback for a machine that cannot compare its clock with the cluster's. */
+  /**
+   * Checks that the system clock is synchronized by NTP. This is the fallback for a machine that
+   * cannot compare its clock with the cluster's.
+   */
   static CheckResult clock() {
     return hasSystemd()
             && output("timedatectl", "show", "--value", "-p", "NTPSynchronized").equals("yes")

@@ -35,7 +35,10 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
    */
   public static final String OF_TRIAL = SETTINGS + "-";
 
-  /** The name of the backup's section for a certificate authority that is saved without a site's settings, as for a coordinator in a container. */
+  /**
+   * The name of the backup's section for a certificate authority that is saved without a site's
+   * settings, as for a coordinator in a container.
+   */
   public static final String AUTHORITY = "authority";
 
   /** The prefix of certificate files within a backup part. */

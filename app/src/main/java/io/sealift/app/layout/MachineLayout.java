@@ -43,7 +43,9 @@ public record MachineLayout(Path settings, Path data) {
   /** The subdirectory of the settings directory that holds the key ring's password. */
   private static final String KEY_RING = "key-ring";
 
-  /** Matches the agent's certificate path, {@code DIR/tls/agent/FILE}. Group 1 is DIR, the directory in which the site was set up.
+  /**
+   * Matches the agent's certificate path, {@code DIR/tls/agent/FILE}. Group 1 is DIR, the directory
+   * in which the site was set up.
    */
   private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
 
@@ -102,7 +104,10 @@ public record MachineLayout(Path settings, Path data) {
     return actAsServices();
   }
 
-  /** Creates the missing directories for settings, certificates, the key ring's password and audit logs, and the roles' data directories in {@code ofRoles}. The services' Unix user becomes the owner of empty role directories.
+  /**
+   * Creates the missing directories for settings, certificates, the key ring's password and audit
+   * logs, and the roles' data directories in {@code ofRoles}. The services' Unix user becomes the
+   * owner of empty role directories.
    */
   public void createDirectories(Collection<Path> ofRoles) throws IOException {
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
@@ -201,10 +206,12 @@ public record MachineLayout(Path settings, Path data) {
     requireOwnPaths(text, "the settings in " + settings);
   }
 
-  /** Checks that the paths in an agent's settings point into this site's directory.
- * @param agentSettings the content of the agent's settings file
- * @param subject what the error message calls these settings, such as "the settings of the backup"
+  /**
+   * Checks that the paths in an agent's settings point into this site's directory.
    *
+   * @param agentSettings the content of the agent's settings file
+   * @param subject what the error message calls these settings, such as "the settings of the
+   *     backup"
    * @throws CommandFailure with {@code REFUSED} if they point to another directory
    */
   public void requireOwnPaths(String agentSettings, String subject)

@@ -129,7 +129,10 @@ public record StoreSettingsChange(
     }
   }
 
-  /** Returns a message that tells the user which AWS environment variables were copied into files in {@code directory}. Empty if none were. */
+  /**
+   * Returns a message that tells the user which AWS environment variables were copied into files in
+   * {@code directory}. Empty if none were.
+   */
   public Optional<String> notice(Path directory) {
     if (variables.isEmpty()) {
       return Optional.empty();

@@ -68,7 +68,9 @@ public record SystemdServices(MachineLayout layout) {
     }
   }
 
-  /** Enables the role's systemd service for every boot, and starts or restarts it without waiting until it is ready.
+  /**
+   * Enables the role's systemd service for every boot, and starts or restarts it without waiting
+   * until it is ready.
    *
    * @throws CommandFailure with {@code FAILED} if systemctl fails
    */
@@ -88,7 +90,10 @@ public record SystemdServices(MachineLayout layout) {
     run(verb, settings, () -> true);
   }
 
-  /** Runs {@code systemctl VERB} ({@code start} or {@code restart}) for a role. Waits until its unit runs and the {@code readiness} probe succeeds, because systemd can report an agent as ready before it has joined the cluster.
+  /**
+   * Runs {@code systemctl VERB} ({@code start} or {@code restart}) for a role. Waits until its unit
+   * runs and the {@code readiness} probe succeeds, because systemd can report an agent as ready
+   * before it has joined the cluster.
    *
    * @throws CommandFailure with {@code FAILED} if the unit stops or is not ready in time
    */

@@ -136,7 +136,9 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
 
   /**
    * Returns the path of the receipt: a file in the user's configuration directory that marks this
-   * trial directory as trusted. Its name is a hash of the trial directory's random marker file and of the parent directory's path. An attacker's symbolic link to a trusted directory has another parent, and so has no receipt. Empty if there is no marker file.
+   * trial directory as trusted. Its name is a hash of the trial directory's random marker file and
+   * of the parent directory's path. An attacker's symbolic link to a trusted directory has another
+   * parent, and so has no receipt. Empty if there is no marker file.
    */
   private Optional<Path> receipt(Map<String, String> environment) throws IOException {
     Path mark = trial.root().resolve(MARK);
@@ -150,7 +152,11 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
     return SavedContexts.directory(environment).map(own -> own.resolve("directories/" + name));
   }
 
-  /** Whether all files at or below this path lie in {@code regions/REGION/store}, which a user may mount before the first start. Unlike settings, store files are harmless even if another user planted them: they hold no addresses or usable keys. Returns false for symbolic links, which could redirect an agent's writes and deletions.
+  /**
+   * Whether all files at or below this path lie in {@code regions/REGION/store}, which a user may
+   * mount before the first start. Unlike settings, store files are harmless even if another user
+   * planted them: they hold no addresses or usable keys. Returns false for symbolic links, which
+   * could redirect an agent's writes and deletions.
    */
   private boolean hasOnlyStores(Path file) throws IOException {
     String name = trial.root().relativize(file).toString();

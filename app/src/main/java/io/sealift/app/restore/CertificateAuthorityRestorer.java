@@ -6,7 +6,9 @@ import io.sealift.app.restore.part.RestoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Restores a coordinator's certificate authority that lies outside any site's settings directory, as in a container. Otherwise {@link SettingsRestorer} restores it.
+/**
+ * Restores a coordinator's certificate authority that lies outside any site's settings directory,
+ * as in a container. Otherwise {@link SettingsRestorer} restores it.
  */
 record CertificateAuthorityRestorer(Path directory) implements BackupPartRestorer {
   @Override

@@ -60,9 +60,13 @@ record CertificateRestorer(Path directory) {
             present.authorities(), Pem.certificates("the backup", saved.text(AUTHORITIES)));
   }
 
-  /** Writes the missing files, and renews expired certificates. Returns the number of restored files. Never restores a certificate authority that has been replaced according to a newer backup, because its key may have been stolen.
- * @param part the name of the backup's section that holds the certificates, such as {@code settings}
+  /**
+   * Writes the missing files, and renews expired certificates. Returns the number of restored
+   * files. Never restores a certificate authority that has been replaced according to a newer
+   * backup, because its key may have been stolen.
    *
+   * @param part the name of the backup's section that holds the certificates, such as {@code
+   *     settings}
    * @throws IOException if, for example, files are missing and the newest backup is unreadable
    */
   int restore(String part, RestoreContext run) throws IOException {
@@ -106,7 +110,11 @@ record CertificateRestorer(Path directory) {
     }
   }
 
-  /** Returns the section {@code part} of the backup that the user chose. If a newer backup has other certificate authorities, returns its section instead, so that a replaced authority is not restored. */
+  /**
+   * Returns the section {@code part} of the backup that the user chose. If a newer backup has other
+   * certificate authorities, returns its section instead, so that a replaced authority is not
+   * restored.
+   */
   private BackupContents withNewestAuthorities(String part, RestoreContext run) throws IOException {
     BackupContents saved = run.chosen().part(part);
     for (Path file : run.newerFiles()) {

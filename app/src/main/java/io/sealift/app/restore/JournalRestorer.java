@@ -108,7 +108,10 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
     }
   }
 
-  /** Recreates the Kafka topics, with ACLs only for the regions that the coordinator's settings list. Regions added with {@code region add} get ACLs once an administrator confirms the restore; removed regions get none.
+  /**
+   * Recreates the Kafka topics, with ACLs only for the regions that the coordinator's settings
+   * list. Regions added with {@code region add} get ACLs once an administrator confirms the
+   * restore; removed regions get none.
    */
   private void recreate(JournalTopicClient journal, JournalSummary saved)
       throws IOException, InterruptedException {
@@ -125,7 +128,10 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
         replicas);
   }
 
-  /** Whether the journal in Kafka needs no restore: it is not older than the backup, and has reached the last engine generation that this coordinator has seen. {@code extent} and {@code present} describe Kafka's journal; {@code contents} and {@code saved} describe the backup.
+  /**
+   * Whether the journal in Kafka needs no restore: it is not older than the backup, and has reached
+   * the last engine generation that this coordinator has seen. {@code extent} and {@code present}
+   * describe Kafka's journal; {@code contents} and {@code saved} describe the backup.
    */
   private boolean isWhole(
       JournalTopicClient.OffsetRange extent,
@@ -184,7 +190,10 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
             + " --replace-journal");
   }
 
-  /** Puts the backup's keys at the start of {@code secrets.key}, whose keys encrypt the secrets in the journal. Needed if a coordinator lost its data directory and generated new keys, which cannot decrypt those secrets. The new keys stay at the end of the file.
+  /**
+   * Puts the backup's keys at the start of {@code secrets.key}, whose keys encrypt the secrets in
+   * the journal. Needed if a coordinator lost its data directory and generated new keys, which
+   * cannot decrypt those secrets. The new keys stay at the end of the file.
    */
   private void replaceSecrets(BackupContents contents, RestoreContext run) throws IOException {
     Directories.createMissingPrivate(files.directory());
@@ -226,7 +235,10 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
         : List.of();
   }
 
-  /** Appends the backup's keys to {@code secrets.key}, whose first key encrypts new secrets in the journal. That key must stay first, because other coordinators may have no other key to decrypt with.
+  /**
+   * Appends the backup's keys to {@code secrets.key}, whose first key encrypts new secrets in the
+   * journal. That key must stay first, because other coordinators may have no other key to decrypt
+   * with.
    */
   private void restoreSecrets(BackupContents contents, RestoreContext run) throws IOException {
     List<String> present = secrets();
@@ -264,8 +276,9 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
   /**
    * Restores the public recovery key and the backups of the key rings.
    *
-   * <p>This machine's existing recovery key is kept in two cases. Either it has superseded the backup's key; going back would be unsafe, because the old key may have been replaced after a theft. Or the two keys are unrelated, and {@code
-   * replacesJournal} is false.
+   * <p>This machine's existing recovery key is kept in two cases. Either it has superseded the
+   * backup's key; going back would be unsafe, because the old key may have been replaced after a
+   * theft. Or the two keys are unrelated, and {@code replacesJournal} is false.
    */
   private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
     PublicRecoveryKeyFile saved = run.chosen().recovery();

@@ -109,7 +109,10 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  /** Changes the head office's host name in the restored settings and certificates to the value of {@code --host}. Must run before the journal's restore, which connects to Kafka at that host. */
+  /**
+   * Changes the head office's host name in the restored settings and certificates to the value of
+   * {@code --host}. Must run before the journal's restore, which connects to Kafka at that host.
+   */
   private void move(LocalInstallation installation, String host)
       throws IOException, InterruptedException, CommandFailure {
     Optional<MachineLayout> site =

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of {@code restore} that locate the installation: its directory or settings files, and its Kafka. */
+/**
+ * The options of {@code restore} that locate the installation: its directory or settings files, and
+ * its Kafka.
+ */
 final class RestoreOptions implements CommandHintFormatter.SiteOption {
 
   @Option(
@@ -48,7 +51,8 @@ final class RestoreOptions implements CommandHintFormatter.SiteOption {
    * and the Debian package's settings, in this order. Ignores the saved login, which may point to
    * another cluster after any {@code sealift up}.
    *
-   * @param hasSiteBackup whether the backup is of an installed site rather than a trial cluster; it decides which of the two an empty directory becomes
+   * @param hasSiteBackup whether the backup is of an installed site rather than a trial cluster; it
+   *     decides which of the two an empty directory becomes
    */
   LocalInstallation installation(Map<String, String> environment, boolean hasSiteBackup)
       throws IOException, CommandFailure {

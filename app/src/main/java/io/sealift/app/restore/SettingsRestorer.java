@@ -56,8 +56,9 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
   }
 
   /**
-   * Refuses to restore the head office's backup onto a machine that is set up as another site, which must not receive the certificate authority's private key. The check passes if the restore would add no
-   * file, for example on a reinstalled head office.
+   * Refuses to restore the head office's backup onto a machine that is set up as another site,
+   * which must not receive the certificate authority's private key. The check passes if the restore
+   * would add no file, for example on a reinstalled head office.
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {
@@ -87,7 +88,10 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
     return saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName()));
   }
 
-  /** Returns the hashes of the settings and certificate files, to tell whether a backup comes from this machine. Omits CA certificates and S3 credentials, which different machines have in common.
+  /**
+   * Returns the hashes of the settings and certificate files, to tell whether a backup comes from
+   * this machine. Omits CA certificates and S3 credentials, which different machines have in
+   * common.
    */
   private List<String> marks(BackupContents contents) {
     return contents.files().keySet().stream()

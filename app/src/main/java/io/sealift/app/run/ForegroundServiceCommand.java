@@ -33,7 +33,9 @@ abstract class ForegroundServiceCommand extends Subcommand {
     this.role = role;
   }
 
-  /** A started broker, coordinator or agent. The command announces it by printing {@code line}, or {@code result} with {@code --json}.
+  /**
+   * A started broker, coordinator or agent. The command announces it by printing {@code line}, or
+   * {@code result} with {@code --json}.
    *
    * @param failure completes with an error message when the role cannot continue
    */

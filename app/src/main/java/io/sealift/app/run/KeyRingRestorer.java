@@ -205,7 +205,7 @@ public record KeyRingRestorer(
    *
    * @param rings the backups, newest first, so that an older backup cannot bring back destroyed
    *     keys. The last element identifies the key ring to restore
- * @param retiresVersions whether to stop using the restored key versions for new data
+   * @param retiresVersions whether to stop using the restored key versions for new data
    */
   private boolean merge(
       List<BackupContents> rings, boolean retiresVersions, Consumer<String> changes)

@@ -22,7 +22,10 @@ import java.time.Instant;
 record JoinKeyPair(RoleCertificateFiles role, TlsCertificate key) {
   private static final String FILE = "join.pem";
 
-  /** Loads the key pair that an interrupted {@code join} has saved for this token. If there is none, generates a new pair, but does not save it yet. */
+  /**
+   * Loads the key pair that an interrupted {@code join} has saved for this token. If there is none,
+   * generates a new pair, but does not save it yet.
+   */
   static JoinKeyPair of(RoleCertificateFiles role, JoinToken token) throws IOException {
     Path file = role.directory().resolve(FILE);
     boolean isSaved =

@@ -22,13 +22,16 @@ import java.util.Optional;
 /**
  * Checks that a joining machine has the store and the keys of its region.
  *
- * @param status what the coordinator knows of the join token's region, such as the ids of its store and key ring
+ * @param status what the coordinator knows of the join token's region, such as the ids of its store
+ *     and key ring
  * @param force whether the user says that the store or the keys are lost
  * @param getsRing whether the join restores the key ring from a backup
  */
 record JoinPreconditions(
     SettingsFile agent, JoinStatusJson status, boolean force, boolean getsRing) {
-  /** Returns {@code "store"} if this machine lacks the region's store, and {@code "key-ring"} if it lacks the key ring. Fails instead, unless {@code --force} declares them lost.
+  /**
+   * Returns {@code "store"} if this machine lacks the region's store, and {@code "key-ring"} if it
+   * lacks the key ring. Fails instead, unless {@code --force} declares them lost.
    */
   List<String> lostParts(StoreAndKeySettings settings) throws IOException, CommandFailure {
     requireRoom(settings);
@@ -75,7 +78,10 @@ record JoinPreconditions(
     }
   }
 
-  /** Refuses the join, and says which {@code --store} to give, if this machine or the region uses an S3 bucket. Call it after finding that the configured store is not the region's. Does nothing if {@code --force} has validly declared the old store lost.
+  /**
+   * Refuses the join, and says which {@code --store} to give, if this machine or the region uses an
+   * S3 bucket. Call it after finding that the configured store is not the region's. Does nothing if
+   * {@code --force} has validly declared the old store lost.
    */
   private void requireNoBucket(Path directory) throws IOException, CommandFailure {
     String url = agent.get(StoreAndKeySettings.URL);

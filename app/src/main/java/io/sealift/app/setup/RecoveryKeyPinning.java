@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Pins the cluster's public recovery key at a joining site: saves it as the only key to which the site will encrypt backups of its key ring.
+/**
+ * Pins the cluster's public recovery key at a joining site: saves it as the only key to which the
+ * site will encrypt backups of its key ring.
  *
  * @param offered the public recovery keys that the coordinator sent; if empty, the agent later pins
  *     the first key that it receives

@@ -141,7 +141,9 @@ public record ServerSetup(
     return region.matches(IdFormat.NAME) ? Optional.of(new RegionId(region)) : Optional.empty();
   }
 
-  /** Returns a copy whose {@code host} is the one in the broker's settings file, instead of the one that was passed to {@link #of}.
+  /**
+   * Returns a copy whose {@code host} is the one in the broker's settings file, instead of the one
+   * that was passed to {@link #of}.
    */
   ServerSetup asSaved() throws IOException {
     return new ServerSetup(layout, kafka.get(BrokerConfig.HOST.name()), kafka, coordinator, agent);
@@ -295,8 +297,12 @@ public record ServerSetup(
     }
   }
 
-  /** Creates the missing TLS certificates of this machine's roles, and renews those that expire soon.
- * @param newAuthority whether to replace the certificate authority even if one exists */
+  /**
+   * Creates the missing TLS certificates of this machine's roles, and renews those that expire
+   * soon.
+   *
+   * @param newAuthority whether to replace the certificate authority even if one exists
+   */
   public void createCertificates(RegionId region, boolean newAuthority) throws IOException {
     CertificateDirectory certificates = certificates();
     RoleCertificateFiles ofAgent = layout.agentCertificate();

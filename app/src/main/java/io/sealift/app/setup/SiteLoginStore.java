@@ -46,8 +46,12 @@ record SiteLoginStore(
   private static final int NAME_CHARACTERS = 12;
   private static final Duration SITE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Creates the store, whose files are in the user's configuration directory; writes nothing yet. When run as root, refuses a directory that another Unix user, such as the one that runs the agent, could modify.
- * @param lines receives messages for the user
+  /**
+   * Creates the store, whose files are in the user's configuration directory; writes nothing yet.
+   * When run as root, refuses a directory that another Unix user, such as the one that runs the
+   * agent, could modify.
+   *
+   * @param lines receives messages for the user
    */
   static SiteLoginStore of(
       Map<String, String> environment, MachineLayout layout, String region, Consumer<String> lines)

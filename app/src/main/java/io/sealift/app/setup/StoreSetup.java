@@ -57,7 +57,8 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
   }
 
   /**
-   * Returns the new S3 and key settings. They can refer to an S3 credentials file that exists only after {@link #save}.
+   * Returns the new S3 and key settings. They can refer to an S3 credentials file that exists only
+   * after {@link #save}.
    *
    * @throws CommandFailure with {@code USAGE} if the settings are invalid
    */

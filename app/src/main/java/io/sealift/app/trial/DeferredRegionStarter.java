@@ -86,7 +86,8 @@ final class DeferredRegionStarter implements AutoCloseable {
    * Tests the region's S3 server and Vault, and returns the error message if one fails. Such a
    * failure is worth retrying.
    *
-   * @throws IOException for a configuration error that retrying cannot fix, such as more agents than the store supports
+   * @throws IOException for a configuration error that retrying cannot fix, such as more agents
+   *     than the store supports
    */
   private static Optional<String> serverProblem(RegionStart start) throws IOException {
     try {

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs the steps of {@code sealift demo}: imports an image, replicates it to the other regions by a rule, imports a changed version, and rolls back. Checks the results by exporting the image and comparing its bytes.
+/**
+ * Runs the steps of {@code sealift demo}: imports an image, replicates it to the other regions by a
+ * rule, imports a changed version, and rolls back. Checks the results by exporting the image and
+ * comparing its bytes.
  */
 final class DemoScenario {
   private static final String NORTH = "north";
@@ -131,7 +134,10 @@ final class DemoScenario {
         .toList();
   }
 
-  /** Exports the first disk of the latest version from {@code region}, and fails unless its bytes equal those of {@code source}. */
+  /**
+   * Exports the first disk of the latest version from {@code region}, and fails unless its bytes
+   * equal those of {@code source}.
+   */
   private void export(String region, Path output, int version, RawDisk source)
       throws IOException, CommandFailure {
     Files.deleteIfExists(output);

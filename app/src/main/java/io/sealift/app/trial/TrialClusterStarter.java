@@ -99,7 +99,8 @@ final class TrialClusterStarter {
   /**
    * Waits for all agents, and warns about stores with data that the cluster does not know.
    *
-   * @param user the user's environment variables; if present, the agents' addresses are saved in that user's {@link KnownSitesCache}
+   * @param user the user's environment variables; if present, the agents' addresses are saved in
+   *     that user's {@link KnownSitesCache}
    */
   private static void awaitRegions(
       TrialCluster cluster,

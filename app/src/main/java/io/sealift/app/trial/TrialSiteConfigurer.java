@@ -208,7 +208,10 @@ final class TrialSiteConfigurer {
     return store.settings().bucket().map(bucket -> List.of(bucket.url(), bucket.endpoint()));
   }
 
-  /** Writes the sites' settings, the head office's certificates, and the client properties file for Kafka's command-line tools. */
+  /**
+   * Writes the sites' settings, the head office's certificates, and the client properties file for
+   * Kafka's command-line tools.
+   */
   void save(Consumer<String> notices) throws IOException {
     for (StoreSetup store : agents.values()) {
       store.layout().createDirectories(store.agent().directories());

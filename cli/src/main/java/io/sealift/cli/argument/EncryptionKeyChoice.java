@@ -23,7 +23,9 @@ public record EncryptionKeyChoice(Optional<Boolean> encrypt, Optional<String> ke
   /** The name of the region's service key, and its alias for ECS clients. */
   private static final List<String> SERVICE = List.of("service", "alias/acs/ecs");
 
-  /** Converts the key name that the user typed ({@code default}, {@code service}, or the name or id of the user's own key) into the encryption fields of a request.
+  /**
+   * Converts the key name that the user typed ({@code default}, {@code service}, or the name or id
+   * of the user's own key) into the encryption fields of a request.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if there is no such key
    */

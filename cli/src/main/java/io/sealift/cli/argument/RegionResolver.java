@@ -21,7 +21,8 @@ import java.util.TreeSet;
 
 /**
  * Lists the cluster's regions, and chooses the default region for a command without {@code
- * --region}. If several regions are equally possible, it fails instead of picking one, because a wrong region may be behind a slow link.
+ * --region}. If several regions are equally possible, it fails instead of picking one, because a
+ * wrong region may be behind a slow link.
  */
 public final class RegionResolver {
   private RegionResolver() {}
@@ -194,9 +195,10 @@ public final class RegionResolver {
         .toList();
   }
 
-  /** Parses a region name for a request.
- * @param option the command-line option that supplied the name, for the error message
+  /**
+   * Parses a region name for a request.
    *
+   * @param option the command-line option that supplied the name, for the error message
    * @throws CommandFailure with {@code REFUSED} if the name is malformed, as if the coordinator had
    *     rejected it
    */

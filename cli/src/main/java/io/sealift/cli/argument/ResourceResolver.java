@@ -64,12 +64,18 @@ public record ResourceResolver(ApiClient client) {
       return this != JOB && this != OPERATION;
     }
 
-    /** Whether the text looks like a whole or abbreviated id of this kind: its prefix, such as {@code m-} for images, followed by lower-case letters and digits. */
+    /**
+     * Whether the text looks like a whole or abbreviated id of this kind: its prefix, such as
+     * {@code m-} for images, followed by lower-case letters and digits.
+     */
     public boolean hasIdForm(String text) {
       return text.matches(prefix + "[a-z0-9]{1,32}");
     }
 
-    /** Whether the text is accepted as an abbreviated id. A short text such as {@code m-db} is not: it could be the name of a deleted image, and would then select an unrelated image whose id starts that way.
+    /**
+     * Whether the text is accepted as an abbreviated id. A short text such as {@code m-db} is not:
+     * it could be the name of a deleted image, and would then select an unrelated image whose id
+     * starts that way.
      */
     public boolean mayBeIdPrefix(String text) {
       return hasIdForm(text)
@@ -106,7 +112,9 @@ public record ResourceResolver(ApiClient client) {
     return find(Kind.IMAGE, given, region).as(ImageFound.class);
   }
 
-  /** Returns the id of the snapshot to delete, given its name or id prefix. Other lookups prefer a usable original to copies and lost snapshots of the same name; this one fails if several match.
+  /**
+   * Returns the id of the snapshot to delete, given its name or id prefix. Other lookups prefer a
+   * usable original to copies and lost snapshots of the same name; this one fails if several match.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if
    *     several do
@@ -178,7 +186,10 @@ public record ResourceResolver(ApiClient client) {
     return found.get(0);
   }
 
-  /** Fails if the name that the user typed is also the prefix of an object's id. Otherwise the holder of a restricted access key could name an image like an abbreviated id, and commands that use this abbreviation would act on the wrong image.
+  /**
+   * Fails if the name that the user typed is also the prefix of an object's id. Otherwise the
+   * holder of a restricted access key could name an image like an abbreviated id, and commands that
+   * use this abbreviation would act on the wrong image.
    *
    * @throws CommandFailure with {@code USAGE} if an id starts with the name
    */

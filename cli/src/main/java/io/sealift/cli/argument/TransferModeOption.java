@@ -34,9 +34,11 @@ public final class TransferModeOption {
     return transfer == null ? AgentTransferPermit.transferOf(word) : transfer;
   }
 
-  /** Returns the transfer mode for an export, and checks that the cluster's setting allows it. For exports, only the client can enforce that setting.
- * @param setting the name of the transfer mode that is configured for the cluster
+  /**
+   * Returns the transfer mode for an export, and checks that the cluster's setting allows it. For
+   * exports, only the client can enforce that setting.
    *
+   * @param setting the name of the transfer mode that is configured for the cluster
    * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
    */
   public TransferMode requireAllowedBy(String setting) throws CommandFailure {

@@ -32,9 +32,15 @@ public final class TrustedPublishersOption {
           "Accept only a version that one of the public SSH keys in this file has signed.")
   private @Nullable Path file;
 
-  /** Checks an image's digest and, with {@code --trust}, its publisher's signature, before the command reads the image. */
+  /**
+   * Checks an image's digest and, with {@code --trust}, its publisher's signature, before the
+   * command reads the image.
+   */
   public interface ImageVerifier {
-    /** Checks the image's digest against its disks' digests, and against the digest in the user's argument {@code typed}, if that has one. With {@code --trust}, also checks that a trusted publisher has signed the image.
+    /**
+     * Checks the image's digest against its disks' digests, and against the digest in the user's
+     * argument {@code typed}, if that has one. With {@code --trust}, also checks that a trusted
+     * publisher has signed the image.
      *
      * @throws UntrustedImageException if the digest does not match, or a required signature is
      *     missing

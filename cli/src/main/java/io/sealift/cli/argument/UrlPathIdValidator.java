@@ -9,9 +9,11 @@ public final class UrlPathIdValidator {
 
   private UrlPathIdValidator() {}
 
-  /** Checks that the id has only letters, digits and hyphens, so that it is safe in a URL path, and returns it.
- * @param kind the argument's name for the error message, such as {@code ACCOUNT}
+  /**
+   * Checks that the id has only letters, digits and hyphens, so that it is safe in a URL path, and
+   * returns it.
    *
+   * @param kind the argument's name for the error message, such as {@code ACCOUNT}
    * @throws CommandFailure with {@code REFUSED} if the id is malformed
    */
   public static String require(String kind, String id) throws CommandFailure {

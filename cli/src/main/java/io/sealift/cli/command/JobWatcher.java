@@ -44,7 +44,9 @@ public final class JobWatcher {
   /** How long a command retries an unreachable coordinator before its job has started. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Makes a job request a long poll that returns when the job ends, or after 300 ms so that the progress bar can be refreshed.
+  /**
+   * Makes a job request a long poll that returns when the job ends, or after 300 ms so that the
+   * progress bar can be refreshed.
    */
   public static final JobWait UNTIL_END = new JobWait(Optional.of(300));
 
@@ -93,7 +95,9 @@ public final class JobWatcher {
     }
   }
 
-  /** Whether the reason why a copy waits is printed on its own line. Such reasons include an address or a time, and are too long for the progress bar.
+  /**
+   * Whether the reason why a copy waits is printed on its own line. Such reasons include an address
+   * or a time, and are too long for the progress bar.
    */
   private static boolean needsOwnLine(FailureJson reason) {
     return reason
@@ -204,7 +208,10 @@ public final class JobWatcher {
         .toList();
   }
 
-  /** Returns a suffix that says what the target waits for, such as {@code " (place 3)"} in the queue or {@code " (for hub north)"}. Returns an empty string if it does not wait. */
+  /**
+   * Returns a suffix that says what the target waits for, such as {@code " (place 3)"} in the queue
+   * or {@code " (for hub north)"}. Returns an empty string if it does not wait.
+   */
   public static String waitsFor(TargetJson target) {
     if (target.waitingReason().isEmpty()) {
       return target.queuePlace().map(" (place %d)"::formatted).orElse("");

@@ -23,7 +23,9 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
    */
   private record LaggingSite(RegionId region, String reason) {}
 
-  /** Waits until the sites have applied a change that grants access or adds data. Unlike {@link #warnOfLaggingSites}, does not warn of offline sites: a late grant is no security risk.
+  /**
+   * Waits until the sites have applied a change that grants access or adds data. Unlike {@link
+   * #warnOfLaggingSites}, does not warn of offline sites: a late grant is no security risk.
    */
   public void await() throws InterruptedException {
     applied();

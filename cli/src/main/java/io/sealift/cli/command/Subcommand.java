@@ -55,7 +55,10 @@ public abstract class Subcommand implements Callable<Integer> {
     return exitCode.value();
   }
 
-  /** Sets the exit code for a command that returns normally but must signal a failure, for example after printing a failed job. */
+  /**
+   * Sets the exit code for a command that returns normally but must signal a failure, for example
+   * after printing a failed job.
+   */
   protected final void exitWith(ExitCode code) {
     exitCode = code;
   }

@@ -34,7 +34,9 @@ import java.util.stream.Stream;
 public record SubmittedCopyRequest(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> joined) {
   private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
-  /** Submits a copy request. Unlike {@link #submitOrJoin}, passes on the coordinator's refusal if a running job already copies the image to one of the regions.
+  /**
+   * Submits a copy request. Unlike {@link #submitOrJoin}, passes on the coordinator's refusal if a
+   * running job already copies the image to one of the regions.
    */
   public static SubmittedCopyRequest submit(ApiClient client, CopyRequest request)
       throws IOException, InterruptedException {

@@ -32,7 +32,10 @@ public record CommandHintFormatter(
    */
   private static final String FILE_COMMANDS = "up|restore";
 
-  /** A regular expression for the commands whose suggested command lines repeat the user's {@code --dir} when it names an installed site. All other commands find such a cluster through a saved login.
+  /**
+   * A regular expression for the commands whose suggested command lines repeat the user's {@code
+   * --dir} when it names an installed site. All other commands find such a cluster through a saved
+   * login.
    */
   private static final String SITE_COMMANDS = "restore";
 
@@ -82,7 +85,10 @@ public record CommandHintFormatter(
             : Optional.empty());
   }
 
-  /** Whether an administrator can run this command on behalf of another account, by passing {@code --account}. */
+  /**
+   * Whether an administrator can run this command on behalf of another account, by passing {@code
+   * --account}.
+   */
   public static boolean takesAccount(CommandSpec command) {
     return command.parent() != null
         && Remedy.takesAccount(command.parent().name() + " " + command.name());

@@ -117,8 +117,11 @@ final class ProgressBar {
     return QuantityFormat.duration(Duration.ofNanos(now - startedAt).toSeconds());
   }
 
-  /** Formats the transfer rate between two {@link System#nanoTime} values. Empty if no bytes were transferred.
- * @param bytesThen how many bytes were done at the time {@code since}
+  /**
+   * Formats the transfer rate between two {@link System#nanoTime} values. Empty if no bytes were
+   * transferred.
+   *
+   * @param bytesThen how many bytes were done at the time {@code since}
    */
   private String pace(long now, long since, long bytesThen) {
     return bytesDone > bytesThen && now > since

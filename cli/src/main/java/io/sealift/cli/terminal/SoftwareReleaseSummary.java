@@ -51,8 +51,11 @@ public final class SoftwareReleaseSummary {
     return lines;
   }
 
-  /** Lists the machines whose Sealift release differs from the head office's, grouped by release and wrapped at {@code columns}.
- * @param format the start of each group's first line, with {@code %s} for the release
+  /**
+   * Lists the machines whose Sealift release differs from the head office's, grouped by release and
+   * wrapped at {@code columns}.
+   *
+   * @param format the start of each group's first line, with {@code %s} for the release
    */
   private List<String> named(String format, int columns) {
     List<String> lines = new ArrayList<>();

@@ -107,7 +107,10 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
         LEAST_WRAPPED, widest(cells(column).flatMap(cell -> Stream.of(cell.split(" ")))));
   }
 
-  /** Returns the header and the cells of a column, for computing its width. Omits very long image names, which overflow instead of widening the column. */
+  /**
+   * Returns the header and the cells of a column, for computing its width. Omits very long image
+   * names, which overflow instead of widening the column.
+   */
   private Stream<String> cells(int column) {
     return Stream.concat(Stream.of(head), rows.stream())
         .map(row -> TextSanitizer.printable(row.get(column)))

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Queries Linux's {@code /sys} and {@code /proc} about block devices: mounts, write counters, loop devices and the read-only flag. Thread-safe. */
+/**
+ * Queries Linux's {@code /sys} and {@code /proc} about block devices: mounts, write counters, loop
+ * devices and the read-only flag. Thread-safe.
+ */
 public final class BlockDevice {
   private static final Path STATISTICS = Path.of("/sys/dev/block");
   static final Path MOUNTS = Path.of("/proc/self/mountinfo");
@@ -43,14 +46,19 @@ public final class BlockDevice {
     }
   }
 
-  /** Formats a Linux device number ({@code st_rdev}) as {@code MAJOR:MINOR}, such as {@code 8:1}. */
+  /**
+   * Formats a Linux device number ({@code st_rdev}) as {@code MAJOR:MINOR}, such as {@code 8:1}.
+   */
   static String majorAndMinor(long number) {
     long major = ((number >> 8) & 0xfff) | ((number >> 32) & ~0xfffL);
     long minor = (number & 0xff) | ((number >> 12) & ~0xffL);
     return major + ":" + minor;
   }
 
-  /** Returns a loop device, such as {@code /dev/loop0}, that is backed by this file. A VM that runs on such a device locks only the device, so the file's own locks do not reveal that VM. */
+  /**
+   * Returns a loop device, such as {@code /dev/loop0}, that is backed by this file. A VM that runs
+   * on such a device locks only the device, so the file's own locks do not reveal that VM.
+   */
   static Optional<Path> loopOf(Path file) throws IOException {
     String name = file.toRealPath() + "\n";
     for (String device : Objects.requireNonNullElse(DEVICES.toFile().list(), new String[0])) {

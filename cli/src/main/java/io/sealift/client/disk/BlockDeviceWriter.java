@@ -7,7 +7,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Writes an exported disk onto a block device, in place. Holds the device exclusively until it is closed, so that nobody can mount it or start a VM on it. Only for 64-bit Linux. Thread-safe. */
+/**
+ * Writes an exported disk onto a block device, in place. Holds the device exclusively until it is
+ * closed, so that nobody can mount it or start a VM on it. Only for 64-bit Linux. Thread-safe.
+ */
 public final class BlockDeviceWriter implements AutoCloseable {
   // Linux constants: O_RDWR | O_EXCL (fcntl.h), EBUSY (errno-base.h), FALLOC_FL_* (falloc.h).
   private static final int READ_WRITE_EXCLUSIVE = 02 | 0200;

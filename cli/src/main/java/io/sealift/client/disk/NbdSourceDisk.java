@@ -202,7 +202,10 @@ public final class NbdSourceDisk implements LocalDisk {
     }
   }
 
-  /** Reads one byte to check that the original NBD connection is still alive. The export is read-only, so the disk counts as unchanged for as long as that connection lasts. */
+  /**
+   * Reads one byte to check that the original NBD connection is still alive. The export is
+   * read-only, so the disk counts as unchanged for as long as that connection lasts.
+   */
   @Override
   public void requireIntact() throws IOException, InterruptedException {
     read(ByteBuffer.allocate(1), 0);

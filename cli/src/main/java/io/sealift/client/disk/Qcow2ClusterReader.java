@@ -87,8 +87,12 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
     }
   }
 
-  /** Adds the uncompressed clusters of one L2 table to the map of extents, and returns how many it added.
- * @param start the offset on the virtual disk of the table's first entry */
+  /**
+   * Adds the uncompressed clusters of one L2 table to the map of extents, and returns how many it
+   * added.
+   *
+   * @param start the offset on the virtual disk of the table's first entry
+   */
   private long addClusters(ByteBuffer l2, long start, int clusterBytes) {
     long added = 0;
     for (long at = start; l2.hasRemaining() && runs.size() < MAX_RUNS; at += clusterBytes) {

@@ -48,9 +48,13 @@ public final class QemuImageLock {
 
   private QemuImageLock() {}
 
-  /** Checks, before a file or device is overwritten, that no VM has it open, not even read-only as a backing file. Does nothing if the file is missing.
- * @throws LocalFileException.InUse if a VM uses it
- * @throws AccessDeniedException if the user cannot read it, so that its locks are unknown */
+  /**
+   * Checks, before a file or device is overwritten, that no VM has it open, not even read-only as a
+   * backing file. Does nothing if the file is missing.
+   *
+   * @throws LocalFileException.InUse if a VM uses it
+   * @throws AccessDeniedException if the user cannot read it, so that its locks are unknown
+   */
   public static void requireUnused(Path disk) throws IOException {
     if (isLocked(disk, ANY_USE)) {
       throw new LocalFileException.InUse(
@@ -58,10 +62,14 @@ public final class QemuImageLock {
     }
   }
 
-  /** Checks that no VM has this file or device open for writing. Read-only use, such as for a backing file, is allowed. Does nothing if the file is missing.
- * @param shown the path to name in the error message
- * @throws LocalFileException.InUse if a VM can write it
- * @throws AccessDeniedException if the user cannot read it */
+  /**
+   * Checks that no VM has this file or device open for writing. Read-only use, such as for a
+   * backing file, is allowed. Does nothing if the file is missing.
+   *
+   * @param shown the path to name in the error message
+   * @throws LocalFileException.InUse if a VM can write it
+   * @throws AccessDeniedException if the user cannot read it
+   */
   public static void requireUnwritten(Path disk, Path shown) throws IOException {
     if (isLocked(disk, WRITING)) {
       throw new LocalFileException.InUse(
@@ -133,7 +141,11 @@ public final class QemuImageLock {
     }
   }
 
-  /** Whether {@code /proc/locks} lists a lock on this byte range of the file. Identifies the file by its inode alone, because on btrfs the device number in that list differs from the one that {@code stat} returns. */
+  /**
+   * Whether {@code /proc/locks} lists a lock on this byte range of the file. Identifies the file by
+   * its inode alone, because on btrfs the device number in that list differs from the one that
+   * {@code stat} returns.
+   */
   private static boolean isListed(Path disk, Range range) throws IOException {
     return hasLock(LOCKS, String.valueOf(Files.getAttribute(disk, "unix:ino")), range);
   }
@@ -151,7 +163,10 @@ public final class QemuImageLock {
     return false;
   }
 
-  /** Asks the kernel ({@code F_OFD_GETLK}) whether any process has locked this byte range. Java's API has no such query: it could only try to take the lock, which needs write access. */
+  /**
+   * Asks the kernel ({@code F_OFD_GETLK}) whether any process has locked this byte range. Java's
+   * API has no such query: it could only try to take the lock, which needs write access.
+   */
   private static boolean ask(Path disk, Range range) {
     byte[] bytes = writeLock(range);
     int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);

@@ -36,7 +36,10 @@ public record Checksum(String hex) {
         : Optional.empty();
   }
 
-  /** Finishes the hash computation of a {@link MessageDigest} from {@link #newDigest()}, and returns the result as a checksum. */
+  /**
+   * Finishes the hash computation of a {@link MessageDigest} from {@link #newDigest()}, and returns
+   * the result as a checksum.
+   */
   public static Checksum of(MessageDigest digest) {
     return new Checksum(HexFormat.of().formatHex(digest.digest()));
   }

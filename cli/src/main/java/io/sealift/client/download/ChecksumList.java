@@ -8,7 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds a file in a list of checksums, in GNU form ({@code HEX name}) or BSD form ({@code SHA256 (name) = HEX}). If the list is PGP-clearsigned, lines outside the signed part are ignored, because anyone could have added them. Verifying the signature is left to the user. */
+/**
+ * Finds a file in a list of checksums, in GNU form ({@code HEX name}) or BSD form ({@code SHA256
+ * (name) = HEX}). If the list is PGP-clearsigned, lines outside the signed part are ignored,
+ * because anyone could have added them. Verifying the signature is left to the user.
+ */
 public final class ChecksumList {
   public static final int MAX_BYTES = 4 << 20;
 

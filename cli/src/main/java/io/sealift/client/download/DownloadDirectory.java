@@ -46,8 +46,12 @@ public final class DownloadDirectory {
     this.root = root;
   }
 
-  /** Opens {@code sealift/downloads} under {@code $XDG_CACHE_HOME} or {@code ~/.cache}. If that fails, opens a private directory inside {@code fallback}.
- * @throws CommandFailure with {@code REFUSED} if the fallback cannot be used either */
+  /**
+   * Opens {@code sealift/downloads} under {@code $XDG_CACHE_HOME} or {@code ~/.cache}. If that
+   * fails, opens a private directory inside {@code fallback}.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the fallback cannot be used either
+   */
   public static DownloadDirectory inCache(Map<String, String> environment, Path fallback)
       throws CommandFailure {
     String cache = environment.getOrDefault("XDG_CACHE_HOME", "");

@@ -20,7 +20,10 @@ public final class DownloadUrl {
   private static final Pattern URL =
       Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
 
-  /** Matches ambiguous URLs such as {@code https://a:12/b@c}. That could mean the user {@code a} with the password {@code 12/b}, or the host {@code a} with port 12 and the path {@code /b@c}. */
+  /**
+   * Matches ambiguous URLs such as {@code https://a:12/b@c}. That could mean the user {@code a}
+   * with the password {@code 12/b}, or the host {@code a} with port 12 and the path {@code /b@c}.
+   */
   private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
   private static final int MAX_PORT = 65_535;
@@ -40,8 +43,12 @@ public final class DownloadUrl {
     return SCHEME.matcher(text).lookingAt();
   }
 
-  /** Parses an HTTP or HTTPS URL.
- * @throws IllegalArgumentException if the URL is malformed or has another scheme. The message omits the URL, which can contain secrets */
+  /**
+   * Parses an HTTP or HTTPS URL.
+   *
+   * @throws IllegalArgumentException if the URL is malformed or has another scheme. The message
+   *     omits the URL, which can contain secrets
+   */
   public static DownloadUrl parse(String text) {
     if (text.matches("(?s)\\w+" + UNCLEAR + ".*")) {
       throw new IllegalArgumentException(
@@ -70,7 +77,10 @@ public final class DownloadUrl {
     }
   }
 
-  /** Redacts the URL in a command-line argument. For example, {@code https://me:pw@host/a?sig=1} becomes {@code https://USER:PASSWORD@host/a?QUERY}. */
+  /**
+   * Redacts the URL in a command-line argument. For example, {@code https://me:pw@host/a?sig=1}
+   * becomes {@code https://USER:PASSWORD@host/a?QUERY}.
+   */
   public static String withoutSecrets(String argument) {
     if (NbdAddress.isSupportedUrl(argument.replaceFirst("^--[a-z-]+=", ""))) {
       return argument;

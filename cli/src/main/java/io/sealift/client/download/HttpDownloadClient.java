@@ -51,8 +51,13 @@ public final class HttpDownloadClient {
   private Optional<SSLSocketFactory> trust = Optional.empty();
   private boolean wasAnswered;
 
-  /** Creates a client with the default timeouts: 30 seconds for a stalled connection, and 2 minutes of retries without progress. If the server is unreachable from the start, the client fails at once, because a user is waiting.
- * @param notes receives a line for each retry */
+  /**
+   * Creates a client with the default timeouts: 30 seconds for a stalled connection, and 2 minutes
+   * of retries without progress. If the server is unreachable from the start, the client fails at
+   * once, because a user is waiting.
+   *
+   * @param notes receives a line for each retry
+   */
   public HttpDownloadClient(Map<String, String> environment, Consumer<String> notes) {
     this(environment, notes, Duration.ofSeconds(30), Duration.ofMinutes(2));
   }

@@ -32,8 +32,13 @@ final class PartialDownload implements AutoCloseable {
   private long size;
   private long saved;
 
-  /** Opens the partial file of an earlier run, or creates it. The caller must hold the download's lock from {@link DownloadDirectory#lock}.
- * @param checksum the expected checksum, or an empty string; bytes downloaded earlier for a different checksum are discarded */
+  /**
+   * Opens the partial file of an earlier run, or creates it. The caller must hold the download's
+   * lock from {@link DownloadDirectory#lock}.
+   *
+   * @param checksum the expected checksum, or an empty string; bytes downloaded earlier for a
+   *     different checksum are discarded
+   */
   PartialDownload(Path file, String checksum) throws IOException {
     this.stateFile = ClientStateFileCodec.file(file.resolveSibling(".state.json"), State.class);
     this.checksum = checksum;

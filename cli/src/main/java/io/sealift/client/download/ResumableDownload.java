@@ -24,7 +24,11 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Downloads one file over HTTP. Resumes after a broken connection, and also when the same command is run again. The file stays on disk until {@link #delete}, and is locked until {@link #close}. Confined to one thread. */
+/**
+ * Downloads one file over HTTP. Resumes after a broken connection, and also when the same command
+ * is run again. The file stays on disk until {@link #delete}, and is locked until {@link #close}.
+ * Confined to one thread.
+ */
 public final class ResumableDownload implements AutoCloseable {
   private static final String ANSWER = "answer";
   private static final Pattern RANGE =
@@ -291,7 +295,10 @@ public final class ResumableDownload implements AutoCloseable {
     return HttpDownloadClient.failure(ExitCode.REFUSED, address, reason);
   }
 
-  /** Caches the text {@code answer} on disk under the key {@code question}, so that later runs can {@link #recall} it. The entry expires after a week without use. */
+  /**
+   * Caches the text {@code answer} on disk under the key {@code question}, so that later runs can
+   * {@link #recall} it. The entry expires after a week without use.
+   */
   public void remember(String question, String answer) throws IOException {
     AtomicFile.writePrivate(
         Files.createDirectories(directory.entry(question)).resolve(ANSWER), answer);

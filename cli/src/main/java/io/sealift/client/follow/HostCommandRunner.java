@@ -104,7 +104,10 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
     return ApiJson.decodeRows(run(words), type, words[0]);
   }
 
-  /** Runs the command line {@code words}, and decodes the JSON object that it prints as {@code type}. */
+  /**
+   * Runs the command line {@code words}, and decodes the JSON object that it prints as {@code
+   * type}.
+   */
   <T> T row(Class<T> type, String... words) throws IOException, InterruptedException {
     return ApiJson.decodeRows("[" + run(words) + "]", type, words[0]).get(0);
   }

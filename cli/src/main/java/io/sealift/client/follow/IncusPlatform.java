@@ -156,7 +156,11 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     }
   }
 
-  /** Attaches Sealift's Incus profile to {@code image}, because only a profile can set a VM's firmware and devices. Also copies the other profiles and the {@code public} flag from the previous image, {@code before}. */
+  /**
+   * Attaches Sealift's Incus profile to {@code image}, because only a profile can set a VM's
+   * firmware and devices. Also copies the other profiles and the {@code public} flag from the
+   * previous image, {@code before}.
+   */
   private void arrange(IncusImage image, IncusImage before)
       throws IOException, InterruptedException {
     Map<String, String> properties = image.properties().orElse(Map.of());
@@ -205,7 +209,10 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     programs.run("incus", "query", "--request", method, "--data", ApiJson.line(body), path);
   }
 
-  /** Returns a reason to keep the Incus image if a user has added an alias to it, because deleting the image would also delete that alias. */
+  /**
+   * Returns a reason to keep the Incus image if a user has added an alias to it, because deleting
+   * the image would also delete that alias.
+   */
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException, InterruptedException {
     return image(images(), template).aliases().orElse(List.of()).stream()

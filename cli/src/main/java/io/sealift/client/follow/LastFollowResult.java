@@ -43,7 +43,11 @@ public record LastFollowResult(
     return ClientStateFileCodec.file(directory.resolve(FILE), LastFollowResult.class).readOrEmpty();
   }
 
-  /** Creates the result of the {@code image follow} run that has just ended. It continues the failure count of {@code last}, unless the wanted version has changed or the user started this run by hand. */
+  /**
+   * Creates the result of the {@code image follow} run that has just ended. It continues the
+   * failure count of {@code last}, unless the wanted version has changed or the user started this
+   * run by hand.
+   */
   public static LastFollowResult after(
       Optional<LastFollowResult> last,
       HostReport report,
@@ -75,8 +79,12 @@ public record LastFollowResult(
         report.program());
   }
 
-  /** Returns the remaining backoff after a failed update. The backoff ends early if an image version is released or rolled back, Sealift is upgraded, or the clock is set back.
- * @param nowWanted identifies the site's current latest version, in the form of {@link #wanted} */
+  /**
+   * Returns the remaining backoff after a failed update. The backoff ends early if an image version
+   * is released or rolled back, Sealift is upgraded, or the clock is set back.
+   *
+   * @param nowWanted identifies the site's current latest version, in the form of {@link #wanted}
+   */
   public Optional<Duration> remainingBackoff(Optional<String> nowWanted, Instant now) {
     Duration left = Duration.between(now, at.plus(Backoff.FOLLOW.after(failures)));
     return failures > 0

@@ -23,7 +23,10 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   private static final String TYPE = "application/vnd.oci.image.";
   private static final String SHA256 = "sha256:";
 
-  /** The uid and gid under which KubeVirt runs QEMU. They are set as the owner of the disk file in the container image. */
+  /**
+   * The uid and gid under which KubeVirt runs QEMU. They are set as the owner of the disk file in
+   * the container image.
+   */
   private static final int QEMU = 107;
 
   private record TagList(Optional<List<String>> tags) {}
@@ -31,7 +34,11 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   private record Blob(String mediaType, String digest, long size) {}
 
   private record Manifest(Optional<Blob> config, Optional<Map<String, String>> annotations) {
-    /** Parses Sealift's ownership tag from the OCI manifest's annotations. Empty unless the tag names this image's config digest, because an image built on top of Sealift's can inherit the annotation. */
+    /**
+     * Parses Sealift's ownership tag from the OCI manifest's annotations. Empty unless the tag
+     * names this image's config digest, because an image built on top of Sealift's can inherit the
+     * annotation.
+     */
     Optional<TemplateOwnershipTag> mark() {
       String text = annotations.orElse(Map.of()).getOrDefault(MARK, "");
       return config.flatMap(blob -> TemplateOwnershipTag.in(text, blob.digest()));
@@ -77,7 +84,10 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     return found;
   }
 
-  /** Returns the size of the disk's qcow2 file, because {@link #add} copies that file into a temporary tar archive, the OCI layer. */
+  /**
+   * Returns the size of the disk's qcow2 file, because {@link #add} copies that file into a
+   * temporary tar archive, the OCI layer.
+   */
   @Override
   public long scratchBytes(TemplateSpec template) {
     return template.fileBytes();
@@ -144,7 +154,10 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     copy(address(wanted.id()), LATEST);
   }
 
-  /** Returns a reason to keep the image if a user has given it another registry tag, because deleting the image would also delete that tag. */
+  /**
+   * Returns a reason to keep the image if a user has given it another registry tag, because
+   * deleting the image would also delete that tag.
+   */
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException, InterruptedException {
     for (String tag : tags()) {

@@ -69,7 +69,10 @@ record ProxmoxConfigReader(Path root) {
         .orElseThrow(() -> new IOException("somebody has deleted VM " + id));
   }
 
-  /** Returns the name of the Proxmox resource pool that contains this VM, if any. In {@code user.cfg}, each pool is a line {@code pool:NAME:COMMENT:VMS:STORAGES:}. */
+  /**
+   * Returns the name of the Proxmox resource pool that contains this VM, if any. In {@code
+   * user.cfg}, each pool is a line {@code pool:NAME:COMMENT:VMS:STORAGES:}.
+   */
   Optional<String> pool(String id) throws IOException {
     return read(root.resolve("user.cfg")).stream()
         .flatMap(String::lines)
@@ -83,7 +86,10 @@ record ProxmoxConfigReader(Path root) {
         .findFirst();
   }
 
-  /** Reads the options of the named storage from {@code storage.cfg}, where a line {@code TYPE: NAME} is followed by indented options. The map is empty for an unknown storage. */
+  /**
+   * Reads the options of the named storage from {@code storage.cfg}, where a line {@code TYPE:
+   * NAME} is followed by indented options. The map is empty for an unknown storage.
+   */
   Map<String, String> storage(String name) throws IOException {
     Map<String, String> options = new TreeMap<>();
     boolean isInside = false;

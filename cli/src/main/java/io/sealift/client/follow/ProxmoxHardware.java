@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Builds the options of Proxmox's {@code qm} tool that define a new template's virtual hardware, such as CPU, firmware and disks. Values from {@code --set} override the defaults. */
+/**
+ * Builds the options of Proxmox's {@code qm} tool that define a new template's virtual hardware,
+ * such as CPU, firmware and disks. Values from {@code --set} override the defaults.
+ */
 record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
   /**
    * Options that {@code --set} must not change: they identify Sealift's templates, or would prevent
@@ -47,7 +50,10 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
 
   private static final Pattern BOOT_ORDER = Pattern.compile("order=([^,]*)");
 
-  /** Refuses an arm64 image, more disks than the bus has slots, an invalid boot order, and {@code --set} options that Sealift sets itself. */
+  /**
+   * Refuses an arm64 image, more disks than the bus has slots, an invalid boot order, and {@code
+   * --set} options that Sealift sets itself.
+   */
   void check() throws CommandFailure {
     if (template.isArm()) {
       throw CommandFailure.refused(
@@ -185,7 +191,10 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
     return volumes;
   }
 
-  /** Returns the {@code qm} options that import the disk files and add the cloud-init, EFI and TPM volumes and the boot order. */
+  /**
+   * Returns the {@code qm} options that import the disk files and add the cloud-init, EFI and TPM
+   * volumes and the boot order.
+   */
   Map<String, String> drives(List<Path> files) {
     Map<String, String> options = smallVolumes();
     for (int number = 0; number < files.size(); number++) {

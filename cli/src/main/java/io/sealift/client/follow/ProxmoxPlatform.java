@@ -17,7 +17,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Manages VM templates on Proxmox VE: reads its configuration files, and makes changes with {@code qm} and {@code pvesh}. Nodes that share a storage share its templates. Needs root. */
+/**
+ * Manages VM templates on Proxmox VE: reads its configuration files, and makes changes with {@code
+ * qm} and {@code pvesh}. Nodes that share a storage share its templates. Needs root.
+ */
 record ProxmoxPlatform(
     ImageFollowConfig entry,
     HostCommandRunner programs,

@@ -27,10 +27,14 @@ public final class RollbackGuard {
   private final UserMessages notes;
   private Optional<Saved> saved;
 
-  /** The content of the guard's state file for one image.
- * @param newest the newest release or rollback decision that this host has seen
- * @param version the version of the last current template; used when an interrupted update has left no template current
- * @param dropped the decisions that the user discarded with {@code --accept-older} */
+  /**
+   * The content of the guard's state file for one image.
+   *
+   * @param newest the newest release or rollback decision that this host has seen
+   * @param version the version of the last current template; used when an interrupted update has
+   *     left no template current
+   * @param dropped the decisions that the user discarded with {@code --accept-older}
+   */
   record Saved(
       String image,
       DecisionSequenceNumber newest,

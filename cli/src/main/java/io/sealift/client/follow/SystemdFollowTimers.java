@@ -128,7 +128,10 @@ public final class SystemdFollowTimers {
     return all().stream().map(Saved::entry).anyMatch(entry::equals);
   }
 
-  /** Returns the name that this subscription's systemd timer and service share, without the suffix {@code .timer} or {@code .service}. */
+  /**
+   * Returns the name that this subscription's systemd timer and service share, without the suffix
+   * {@code .timer} or {@code .service}.
+   */
   public static String unit(ImageFollowConfig entry) {
     return UNIT + entry.id();
   }
@@ -181,7 +184,10 @@ public final class SystemdFollowTimers {
     programs.run("systemctl", "start", unit(entry) + ".service");
   }
 
-  /** Refuses environment variables, such as {@code JAVA_HOME}, that point to a path which a user other than root can change. The timer runs as root, so that user could take it over. */
+  /**
+   * Refuses environment variables, such as {@code JAVA_HOME}, that point to a path which a user
+   * other than root can change. The timer runs as root, so that user could take it over.
+   */
   public static void requireTrusted(Map<String, String> environment) throws IOException {
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       if (NAMES_A_FILE.matcher(variable.getKey()).matches()
@@ -196,7 +202,11 @@ public final class SystemdFollowTimers {
     return UNITS.resolve(unit(entry) + ".service.d").resolve("50-sealift-limits.conf");
   }
 
-  /** Returns the text of a systemd drop-in file that restricts this subscription's service to what its platform needs, such as certain writable paths. It adds to the restrictions in the unit file that all subscriptions share. */
+  /**
+   * Returns the text of a systemd drop-in file that restricts this subscription's service to what
+   * its platform needs, such as certain writable paths. It adds to the restrictions in the unit
+   * file that all subscriptions share.
+   */
   private static String limits(ImageFollowConfig entry, HostCommandRunner programs) {
     if (entry.kind().equals(ImageFollowConfig.RUN)) {
       return "# Written by 'sealift image follow'. Sealift cannot know what the program needs, so"

@@ -14,7 +14,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Manages the cache directory of one {@code image follow} subscription. It keeps the disks of the last downloaded version, so that only the changes of the next version need to be downloaded. Not thread-safe. */
+/**
+ * Manages the cache directory of one {@code image follow} subscription. It keeps the disks of the
+ * last downloaded version, so that only the changes of the next version need to be downloaded. Not
+ * thread-safe.
+ */
 public record TemplateDiskCache(Path directory, ImageFollowConfig entry) {
   /** The file name suffix of a disk that is being written. */
   public static final String PART = ".part";

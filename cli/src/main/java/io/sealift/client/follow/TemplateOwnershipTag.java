@@ -5,11 +5,17 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** An ownership tag: text on a platform's template that records that Sealift created it, and from which version. A clone inherits this text. To tell the two apart, the text also contains an id that a clone does not inherit, such as the template's UUID.
+/**
+ * An ownership tag: text on a platform's template that records that Sealift created it, and from
+ * which version. A clone inherits this text. To tell the two apart, the text also contains an id
+ * that a clone does not inherit, such as the template's UUID.
+ *
  * @param image the image name as the user typed it, without a version
  * @param name the name on the platform
  * @param content a hash of the build, the destination and the settings
- * @param seen the newest coordinator decision about the image when the template was created; it protects against rollback even if the host loses its state file */
+ * @param seen the newest coordinator decision about the image when the template was created; it
+ *     protects against rollback even if the host loses its state file
+ */
 public record TemplateOwnershipTag(
     String image, int version, String name, String content, DecisionSequenceNumber seen) {
   private static final Pattern TEXT =
@@ -17,8 +23,12 @@ public record TemplateOwnershipTag(
           "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
               + " seen ([0-9]{1,18})-([0-9]{1,18})");
 
-  /** Parses the ownership tag of one VM or image from {@code text}.
- * @param object the id of that VM or image on its platform. Tags with another id are ignored, such as one that a clone inherited from its template */
+  /**
+   * Parses the ownership tag of one VM or image from {@code text}.
+   *
+   * @param object the id of that VM or image on its platform. Tags with another id are ignored,
+   *     such as one that a clone inherited from its template
+   */
   static Optional<TemplateOwnershipTag> in(String text, String object) {
     return TEXT.matcher(text)
         .results()
@@ -52,7 +62,10 @@ public record TemplateOwnershipTag(
     }
   }
 
-  /** Whether both tags name the same image version, template name and content hash. Ignores {@link #seen}, the number of the release or rollback decision that a tag records. */
+  /**
+   * Whether both tags name the same image version, template name and content hash. Ignores {@link
+   * #seen}, the number of the release or rollback decision that a tag records.
+   */
   boolean isSameAs(TemplateOwnershipTag other) {
     return source().equals(other.source())
         && name.equals(other.name)

@@ -72,7 +72,10 @@ public final class TemplateReconciler {
     this.notes = notes;
   }
 
-  /** Returns the image version of the platform's current template, as last seen. It can also be called after {@link #run} has thrown. */
+  /**
+   * Returns the image version of the platform's current template, as last seen. It can also be
+   * called after {@link #run} has thrown.
+   */
   public Optional<Integer> version() {
     return version;
   }
@@ -231,7 +234,10 @@ public final class TemplateReconciler {
       cache.makeRoom(template, platform.scratchBytes(template));
     }
 
-    /** Throws if the platform lacks the space for the template. Returns whether the check was possible: false if the platform reports no free space figure. */
+    /**
+     * Throws if the platform lacks the space for the template. Returns whether the check was
+     * possible: false if the platform reports no free space figure.
+     */
     private boolean requireRoomOnPlatform()
         throws IOException, InterruptedException, CommandFailure {
       Optional<SpaceCheck> room = platform.spaceCheck(template);
@@ -262,9 +268,13 @@ public final class TemplateReconciler {
     }
   }
 
-  /** Removes templates that are replaced, withdrawn, or beyond the number to keep.
- * @param others the candidates for removal
- * @param hasLatest whether the wanted template of version {@code latest} exists. Only then are other templates of that same version removed */
+  /**
+   * Removes templates that are replaced, withdrawn, or beyond the number to keep.
+   *
+   * @param others the candidates for removal
+   * @param hasLatest whether the wanted template of version {@code latest} exists. Only then are
+   *     other templates of that same version removed
+   */
   private void removeUnwanted(
       List<Template> others, int latest, VersionWithdrawalHistory history, boolean hasLatest)
       throws InterruptedException {

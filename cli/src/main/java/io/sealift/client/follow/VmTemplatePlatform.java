@@ -59,14 +59,22 @@ public interface VmTemplatePlatform {
     return Optional.empty();
   }
 
-  /** Returns how many bytes of temporary files {@link #add} writes into the cache, in addition to the downloaded disks. */
+  /**
+   * Returns how many bytes of temporary files {@link #add} writes into the cache, in addition to
+   * the downloaded disks.
+   */
   default long scratchBytes(TemplateSpec template) {
     return 0;
   }
 
-  /** Adds a template, but does not make it current. Each VM or image must be created with its ownership tag, so that the next run recognizes it if this process is killed.
- * @param disks downloads the disks; call it as late as possible, so that invalid settings fail before the download
- * @throws CommandFailure if the platform refuses the template, or {@link DiskFiles#write} fails */
+  /**
+   * Adds a template, but does not make it current. Each VM or image must be created with its
+   * ownership tag, so that the next run recognizes it if this process is killed.
+   *
+   * @param disks downloads the disks; call it as late as possible, so that invalid settings fail
+   *     before the download
+   * @throws CommandFailure if the platform refuses the template, or {@link DiskFiles#write} fails
+   */
   void add(TemplateSpec template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure;
 

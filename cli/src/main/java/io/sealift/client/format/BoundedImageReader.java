@@ -38,7 +38,10 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
     return new BoundedImageReader(source, 0, disk.sizeBytes());
   }
 
-  /** Whether the byte range lies completely inside the file. Safe for untrusted numbers: negative or huge values yield false, and cannot overflow. */
+  /**
+   * Whether the byte range lies completely inside the file. Safe for untrusted numbers: negative or
+   * huge values yield false, and cannot overflow.
+   */
   boolean holds(long offset, long length) {
     return offset >= 0 && length >= 0 && length <= size && offset <= size - length;
   }

@@ -7,9 +7,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Where to read a disk image: a file, a block device, or a part of an archive.
- * <p>Symbolic links are followed, so an untrusted path could expose any file that this process can read. Use only paths from the user who runs the process.
- * @param offset where the image starts in the file */
+/**
+ * Where to read a disk image: a file, a block device, or a part of an archive.
+ *
+ * <p>Symbolic links are followed, so an untrusted path could expose any file that this process can
+ * read. Use only paths from the user who runs the process.
+ *
+ * @param offset where the image starts in the file
+ */
 public record DiskFileRange(Path path, long offset, long sizeBytes) {
   private static final int FILE_TYPE = 0170000;
   private static final int BLOCK_DEVICE = 0060000;

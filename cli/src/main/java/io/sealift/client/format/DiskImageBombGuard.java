@@ -2,7 +2,11 @@ package io.sealift.client.format;
 
 import java.util.BitSet;
 
-/** Detects disk images that work like a zip bomb: their allocation tables point to the same bytes many times, so that a small file expands into a huge disk. No legitimate program writes such tables. Confined to one thread. */
+/**
+ * Detects disk images that work like a zip bomb: their allocation tables point to the same bytes
+ * many times, so that a small file expands into a huge disk. No legitimate program writes such
+ * tables. Confined to one thread.
+ */
 final class DiskImageBombGuard {
   private static final int PLACE_BITS = 25;
   private static final int MANY_PARTS = 1_000;
@@ -22,18 +26,27 @@ final class DiskImageBombGuard {
     this.fileBytes = fileBytes;
   }
 
-  /** Records that a table entry points to {@code length} uncompressed bytes of the file. {@link #requireDistinct} fails if their sum exceeds the file's size. */
+  /**
+   * Records that a table entry points to {@code length} uncompressed bytes of the file. {@link
+   * #requireDistinct} fails if their sum exceeds the file's size.
+   */
   void plain(long length) {
     plainBytes += length;
   }
 
-  /** Records that a table entry points to a compressed qcow2 cluster or VMDK grain at this file offset, so that {@link #requireDistinct} can detect repeated offsets. */
+  /**
+   * Records that a table entry points to a compressed qcow2 cluster or VMDK grain at this file
+   * offset, so that {@link #requireDistinct} can detect repeated offsets.
+   */
   void compressed(long offset) {
     compressedParts++;
     compressedPlaces.set((int) ((offset * SPREAD) >>> (Long.SIZE - PLACE_BITS)));
   }
 
-  /** Refuses an image in which many table entries point to the same bytes of the file. Like a zip bomb, such a small file would expand into a huge disk. */
+  /**
+   * Refuses an image in which many table entries point to the same bytes of the file. Like a zip
+   * bomb, such a small file would expand into a huge disk.
+   */
   void requireDistinct() throws ImageRefusedException {
     if (plainBytes > fileBytes
         || (compressedParts > MANY_PARTS

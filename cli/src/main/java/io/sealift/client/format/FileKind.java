@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** File types that people use for disk images, recognized by their first or last bytes. For a type that Sealift cannot import directly, the constant holds a shell command with which the user can extract the disk. */
+/**
+ * File types that people use for disk images, recognized by their first or last bytes. For a type
+ * that Sealift cannot import directly, the constant holds a shell command with which the user can
+ * extract the disk.
+ */
 public enum FileKind {
   QCOW2("qcow2", "", "", at(0, "QFI\u00fb")),
   VMDK(

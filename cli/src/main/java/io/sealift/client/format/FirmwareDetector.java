@@ -43,7 +43,10 @@ public final class FirmwareDetector {
    */
   private static final String GPT_ESP = "28732ac11ff8d211ba4b00a0c93ec93b";
 
-  /** The GPT partition type "basic data". Such a partition might hold a FAT file system, and so serve as an EFI system partition (ESP). */
+  /**
+   * The GPT partition type "basic data". Such a partition might hold a FAT file system, and so
+   * serve as an EFI system partition (ESP).
+   */
   private static final String GPT_MAYBE_ESP = "a2a0d0ebe5b9334487c068b6b72699c7";
 
   /** The GPT partition type "Microsoft reserved", E3C9E316-0B5C-4DB8-817D-F92DF00215AE. */
@@ -100,7 +103,10 @@ public final class FirmwareDetector {
     }
   }
 
-  /** Whether a raw system disk has both an EFI system partition and BIOS boot code, and so boots with either firmware. False if its partition table cannot be parsed. */
+  /**
+   * Whether a raw system disk has both an EFI system partition and BIOS boot code, and so boots
+   * with either firmware. False if its partition table cannot be parsed.
+   */
   public static boolean bootsBothWays(FileDisk.SparseFile disk) throws IOException {
     try {
       BoundedImageReader system = BoundedImageReader.of(disk);

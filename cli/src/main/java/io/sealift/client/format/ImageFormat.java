@@ -13,11 +13,20 @@ public enum ImageFormat {
   RAW("raw"),
   /** QEMU's copy-on-write format, versions 2 and 3. */
   QCOW2("qcow2"),
-  /** VMware's disk format. The single-file variants {@code monolithicSparse} and {@code streamOptimized} are supported. */
+  /**
+   * VMware's disk format. The single-file variants {@code monolithicSparse} and {@code
+   * streamOptimized} are supported.
+   */
   VMDK("vmdk"),
-  /** The disk format of Virtual PC and early Hyper-V. Both fixed-size and dynamically growing files are supported. */
+  /**
+   * The disk format of Virtual PC and early Hyper-V. Both fixed-size and dynamically growing files
+   * are supported.
+   */
   VHD("vpc"),
-  /** Hyper-V's disk format. Both fixed-size and dynamically growing files are supported, if their logical sectors have 512 bytes. */
+  /**
+   * Hyper-V's disk format. Both fixed-size and dynamically growing files are supported, if their
+   * logical sectors have 512 bytes.
+   */
   VHDX("vhdx"),
   /** VirtualBox's disk format. Both fixed-size and dynamically growing files are supported. */
   VDI("vdi");

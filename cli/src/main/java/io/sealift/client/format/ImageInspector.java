@@ -26,15 +26,24 @@ public record ImageInspector(boolean allowsTruncated) {
     this(false);
   }
 
-  /** Validates the headers and tables of a disk image file.
- * @throws ImageRefusedException if the file does not have the declared format, or fails a safety check */
+  /**
+   * Validates the headers and tables of a disk image file.
+   *
+   * @throws ImageRefusedException if the file does not have the declared format, or fails a safety
+   *     check
+   */
   public InspectedImage inspect(Path path, ImageFormat declared)
       throws IOException, ImageRefusedException {
     return inspect(DiskFileRange.whole(path), declared);
   }
 
-  /** Validates the headers and tables of the disk image in a byte range, such as a whole file or an archive member.
- * @throws ImageRefusedException if the image does not have the declared format, or fails a safety check */
+  /**
+   * Validates the headers and tables of the disk image in a byte range, such as a whole file or an
+   * archive member.
+   *
+   * @throws ImageRefusedException if the image does not have the declared format, or fails a safety
+   *     check
+   */
   public InspectedImage inspect(DiskFileRange source, ImageFormat declared)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {

@@ -2,7 +2,10 @@ package io.sealift.client.format;
 
 import io.sealift.protocol.message.TextSanitizer;
 
-/** Thrown if an image file cannot be imported, because it is damaged, unsupported or unsafe. The message tells the user why. */
+/**
+ * Thrown if an image file cannot be imported, because it is damaged, unsupported or unsafe. The
+ * message tells the user why.
+ */
 public final class ImageRefusedException extends Exception {
   public ImageRefusedException(String reason) {
     // Sanitize the reason, because it may quote names from the untrusted file.

@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Writes a VM's qcow2 file with {@code qemu-img}. No sandbox is needed, because {@code qemu-img} reads the image as a raw disk, and so parses no untrusted format. The encryption passphrase is passed to it through a pipe. Confined to one thread. */
+/**
+ * Writes a VM's qcow2 file with {@code qemu-img}. No sandbox is needed, because {@code qemu-img}
+ * reads the image as a raw disk, and so parses no untrusted format. The encryption passphrase is
+ * passed to it through a pipe. Confined to one thread.
+ */
 public final class Qcow2FileWriter {
   /** QEMU lets a guest's reads wait this long for an NBD server that has stopped. */
   private static final long RECONNECT_SECONDS = TimeUnit.DAYS.toSeconds(1);
@@ -30,7 +34,10 @@ public final class Qcow2FileWriter {
   private static final String LUKS =
       "encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=10";
 
-  /** The error text after which {@code qemu-img} is run again. When it creates an encrypted file, it times the key derivation, and fails by chance if that takes less than one clock tick. */
+  /**
+   * The error text after which {@code qemu-img} is run again. When it creates an encrypted file, it
+   * times the key derivation, and fails by chance if that takes less than one clock tick.
+   */
   private static final String TIMING_FAILURE = "Unable to get accurate CPU usage";
 
   private static final int TRIES = 20;
@@ -55,7 +62,10 @@ public final class Qcow2FileWriter {
     create(sizeBytes, "-u", "-F", "raw", "-b", source(backing, RECONNECT_SECONDS));
   }
 
-  /** Copies an NBD export into a standalone qcow2 file, over one connection. Holes in the export stay unallocated in the file. */
+  /**
+   * Copies an NBD export into a standalone qcow2 file, over one connection. Holes in the export
+   * stay unallocated in the file.
+   */
   public void copy(NbdAddress from, long sizeBytes, QemuImg.Watchdog<IOException> watchdog)
       throws IOException, InterruptedException {
     create(sizeBytes);

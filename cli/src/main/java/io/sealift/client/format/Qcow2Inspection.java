@@ -168,7 +168,10 @@ final class Qcow2Inspection {
         "its refcount table is outside the file, which may be cut off");
   }
 
-  /** Walks the L1 and L2 tables, and checks that everything they point to lies inside the file. Otherwise the missing data of a truncated file would be read as zeros. */
+  /**
+   * Walks the L1 and L2 tables, and checks that everything they point to lies inside the file.
+   * Otherwise the missing data of a truncated file would be read as zeros.
+   */
   private void checkClusters() throws IOException, ImageRefusedException {
     Set<Long> seen = new HashSet<>();
     int perRead = BoundedImageReader.MAX_READ / 8;
@@ -189,9 +192,12 @@ final class Qcow2Inspection {
     named.requireDistinct();
   }
 
-  /** Checks that the clusters of one L2 table lie inside the file.
- * @param table the table's offset in the file
- * @param start the offset on the virtual disk of the table's first entry */
+  /**
+   * Checks that the clusters of one L2 table lie inside the file.
+   *
+   * @param table the table's offset in the file
+   * @param start the offset on the virtual disk of the table's first entry
+   */
   private void checkL2(long table, long start) throws IOException, ImageRefusedException {
     int step = (int) Math.min(clusterBytes(), BoundedImageReader.MAX_READ);
     long diskBytes = sizeBytes - start;

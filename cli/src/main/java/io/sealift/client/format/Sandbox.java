@@ -26,7 +26,11 @@ final class Sandbox implements AutoCloseable {
   private static final String INPUT = "/input";
   private static final long PROBE_SECONDS = 30;
 
-  /** The options of {@code bwrap} (bubblewrap). No device files are mounted, because a sandboxed root could change their permissions on the host, even without capabilities. So {@code /dev/null} is only a symlink to standard input, which is an empty pipe. */
+  /**
+   * The options of {@code bwrap} (bubblewrap). No device files are mounted, because a sandboxed
+   * root could change their permissions on the host, even without capabilities. So {@code
+   * /dev/null} is only a symlink to standard input, which is an empty pipe.
+   */
   private static final String SANDBOX =
       """
       --unshare-all --die-with-parent --new-session --cap-drop ALL --chdir /
@@ -65,7 +69,10 @@ final class Sandbox implements AutoCloseable {
     return new Sandbox(sandbox(served.socket()), INPUT, Optional.of(served));
   }
 
-  /** Prepares to run the program without bubblewrap, so with the same file and network access as this process. */
+  /**
+   * Prepares to run the program without bubblewrap, so with the same file and network access as
+   * this process.
+   */
   static Sandbox withoutSandbox(Path input) throws IOException {
     Optional<Path> name = nameOf(input);
     if (name.isPresent()) {
@@ -75,7 +82,11 @@ final class Sandbox implements AutoCloseable {
     return new Sandbox(List.of(), served.socket().toString(), Optional.of(served));
   }
 
-  /** Returns the file's real path, for bind-mounting it into the sandbox. Empty if the file has no name, or its path fails {@link RootPathChecks#requireSafeLocation}. Also empty for a device, which stays writable on a read-only mount. */
+  /**
+   * Returns the file's real path, for bind-mounting it into the sandbox. Empty if the file has no
+   * name, or its path fails {@link RootPathChecks#requireSafeLocation}. Also empty for a device,
+   * which stays writable on a read-only mount.
+   */
   private static Optional<Path> nameOf(Path file) {
     try {
       Path name = file.toRealPath();
@@ -116,11 +127,14 @@ final class Sandbox implements AutoCloseable {
     return served.isPresent();
   }
 
-  /** Starts the program. The caller must read its standard error and terminate the process.
- * @param command the program's absolute path, followed by its arguments
- * @param output the file for standard output, which is truncated first
- * @param memoryBytes the limit for the program's address space
- * @param outputBytes the limit for the size of the output file */
+  /**
+   * Starts the program. The caller must read its standard error and terminate the process.
+   *
+   * @param command the program's absolute path, followed by its arguments
+   * @param output the file for standard output, which is truncated first
+   * @param memoryBytes the limit for the program's address space
+   * @param outputBytes the limit for the size of the output file
+   */
   Process start(List<String> command, Path output, long memoryBytes, long outputBytes)
       throws IOException, InterruptedException {
     List<String> words = new ArrayList<>();
@@ -139,7 +153,10 @@ final class Sandbox implements AutoCloseable {
     return process;
   }
 
-  /** Starts a program without the sandbox. Use it only if the program parses no untrusted file format. Disables core dumps, because the program holds secrets such as a disk's passphrase. */
+  /**
+   * Starts a program without the sandbox. Use it only if the program parses no untrusted file
+   * format. Disables core dumps, because the program holds secrets such as a disk's passphrase.
+   */
   static Process startTrusted(List<String> command) throws IOException {
     return withoutEnvironment(
             join(ifInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
@@ -172,7 +189,11 @@ final class Sandbox implements AutoCloseable {
     }
   }
 
-  /** Runs a short, trusted command to test {@code wrapper}, a command prefix such as {@code bwrap} with its options. Returns empty on success, and otherwise the reason, normally the first sentence of the output. */
+  /**
+   * Runs a short, trusted command to test {@code wrapper}, a command prefix such as {@code bwrap}
+   * with its options. Returns empty on success, and otherwise the reason, normally the first
+   * sentence of the output.
+   */
   private static Optional<String> failureOf(List<String> wrapper, String... command)
       throws InterruptedException {
     try {

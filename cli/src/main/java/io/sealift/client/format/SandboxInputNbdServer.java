@@ -26,7 +26,10 @@ final class SandboxInputNbdServer implements AutoCloseable {
     this.server = new SingleClientNbdServer(new SectorPaddedFile(file, file.size()));
   }
 
-  /** Starts an NBD server that serves the file in the background to one client, the sandboxed program. */
+  /**
+   * Starts an NBD server that serves the file in the background to one client, the sandboxed
+   * program.
+   */
   static SandboxInputNbdServer start(Path input) throws IOException {
     FileChannel file = FileChannel.open(input);
     try {

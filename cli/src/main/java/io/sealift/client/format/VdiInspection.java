@@ -75,7 +75,10 @@ final class VdiInspection {
     return (sizeBytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
   }
 
-  /** Checks that every block in the block table at {@code offset} lies inside the file. Otherwise the missing data of a truncated file would be read as zeros. */
+  /**
+   * Checks that every block in the block table at {@code offset} lies inside the file. Otherwise
+   * the missing data of a truncated file would be read as zeros.
+   */
   private void checkTable(long offset, long dataOffset) throws IOException, ImageRefusedException {
     ExtentOverlapDetector used = new ExtentOverlapDetector();
     long perRead = BoundedImageReader.MAX_READ / 4;

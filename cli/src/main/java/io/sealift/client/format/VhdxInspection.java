@@ -119,7 +119,10 @@ final class VhdxInspection {
     return checked(offset, PAGE_BYTES, "head").filter(header -> header.getShort(66) == 1);
   }
 
-  /** Refuses a VHDX whose write-ahead log has changes that were not applied yet. A log entry counts as pending if it carries the log id from the current header. */
+  /**
+   * Refuses a VHDX whose write-ahead log has changes that were not applied yet. A log entry counts
+   * as pending if it carries the log id from the current header.
+   */
   private void checkLog(ByteBuffer header) throws IOException, ImageRefusedException {
     refuseIf(header.getShort(64) != 0, "its log's version is unknown");
     Part log = new Part(header.getLong(72), Integer.toUnsignedLong(header.getInt(68)));
@@ -183,7 +186,10 @@ final class VhdxInspection {
     return read(item.offset, length);
   }
 
-  /** Checks that every block in the block allocation table lies inside the file, and overlaps nothing else. Otherwise the missing data of a truncated file would be read as zeros. */
+  /**
+   * Checks that every block in the block allocation table lies inside the file, and overlaps
+   * nothing else. Otherwise the missing data of a truncated file would be read as zeros.
+   */
   private void checkBlocks(Part table, int blockBytes) throws IOException, ImageRefusedException {
     long blocks = (sizeBytes + blockBytes - 1) / blockBytes;
     long perChunk = CHUNK_BYTES / blockBytes;

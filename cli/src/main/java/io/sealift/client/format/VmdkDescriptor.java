@@ -61,7 +61,10 @@ final class VmdkDescriptor {
         Long.parseLong(extent.group(2)) != capacity, "its extent's size differs from the disk's");
   }
 
-  /** Whether an extent's file name contains a slash or backslash. Decodes the name first, because in encodings such as Shift JIS, the second byte of a character can equal the ASCII backslash. */
+  /**
+   * Whether an extent's file name contains a slash or backslash. Decodes the name first, because in
+   * encodings such as Shift JIS, the second byte of a character can equal the ASCII backslash.
+   */
   private static boolean isPath(String name, Charset encoding) {
     String decoded = new String(name.getBytes(StandardCharsets.ISO_8859_1), encoding);
     return name.contains("/") || decoded.contains("/") || decoded.contains("\\");

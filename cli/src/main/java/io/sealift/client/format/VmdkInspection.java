@@ -9,8 +9,15 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Checks a VMDK's sparse header, embedded descriptor and grain tables. Accepts only a self-contained file, whose descriptor lists no further data files (extents).
- * <p>Header, little-endian: 0 {@code KDMV}, 4 version, 8 flags, 12 capacity, 20 grain size, 28 descriptor offset, 36 descriptor size, 44 entries per grain table, 56 grain directory offset (all in sectors), 77 compression. In a file written as a stream, the directory's offset is all ones. Such a file has a second header, the footer, 1,024 bytes before its end. */
+/**
+ * Checks a VMDK's sparse header, embedded descriptor and grain tables. Accepts only a
+ * self-contained file, whose descriptor lists no further data files (extents).
+ *
+ * <p>Header, little-endian: 0 {@code KDMV}, 4 version, 8 flags, 12 capacity, 20 grain size, 28
+ * descriptor offset, 36 descriptor size, 44 entries per grain table, 56 grain directory offset (all
+ * in sectors), 77 compression. In a file written as a stream, the directory's offset is all ones.
+ * Such a file has a second header, the footer, 1,024 bytes before its end.
+ */
 final class VmdkInspection {
   /** The first bytes of a snapshot file of ESXi on VMFS 5, {@code NAME-delta.vmdk}. */
   static final String VMFS_SPARSE = "COWD";
@@ -72,7 +79,11 @@ final class VmdkInspection {
     return capacity * SECTOR_BYTES;
   }
 
-  /** Refuses a reference to a parent disk ({@code parentFileNameHint}) in the 20 sectors after the header. Checking only the descriptor is not enough: other VMDK readers search all 20 sectors for that key, even past the descriptor's end. */
+  /**
+   * Refuses a reference to a parent disk ({@code parentFileNameHint}) in the 20 sectors after the
+   * header. Checking only the descriptor is not enough: other VMDK readers search all 20 sectors
+   * for that key, even past the descriptor's end.
+   */
   private void refuseParent() throws IOException, ImageRefusedException {
     int length = (int) Math.min(PARENT_RANGE_BYTES, file.size() - SECTOR_BYTES);
     ByteBuffer range = file.read(SECTOR_BYTES, length, ByteOrder.LITTLE_ENDIAN);
@@ -93,7 +104,10 @@ final class VmdkInspection {
         "its compression is unknown");
   }
 
-  /** Reads the footer, a second copy of the header near the end of a streamed VMDK. Refuses the file if the two differ, because programs that use the footer would see values that were not checked. */
+  /**
+   * Reads the footer, a second copy of the header near the end of a streamed VMDK. Refuses the file
+   * if the two differ, because programs that use the footer would see values that were not checked.
+   */
   private ByteBuffer footer(ByteBuffer header) throws IOException, ImageRefusedException {
     ByteBuffer footer =
         file.read(file.size() - FOOTER_FROM_END, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
@@ -131,9 +145,12 @@ final class VmdkInspection {
     named.requireDistinct();
   }
 
-  /** Checks that each grain (VMDK's unit of allocation) in one grain table lies inside the file.
- * @param offset the table's position in the file, in bytes
- * @param start the position of the table's first grain on the virtual disk, in sectors */
+  /**
+   * Checks that each grain (VMDK's unit of allocation) in one grain table lies inside the file.
+   *
+   * @param offset the table's position in the file, in bytes
+   * @param start the position of the table's first grain on the virtual disk, in sectors
+   */
   private void checkTable(long offset, long start) throws IOException, ImageRefusedException {
     ByteBuffer table = file.read(offset, ENTRIES_PER_TABLE * 4, ByteOrder.LITTLE_ENDIAN);
     for (int i = 0; i < ENTRIES_PER_TABLE; i++) {

@@ -21,8 +21,11 @@ final class ConcatenatedInputStream extends InputStream {
   private long left;
   private long done;
 
-  /** Creates a stream over {@code parts}, in their order.
- * @param progress is called with the total number of bytes read so far */
+  /**
+   * Creates a stream over {@code parts}, in their order.
+   *
+   * @param progress is called with the total number of bytes read so far
+   */
   ConcatenatedInputStream(List<DiskFileRange> parts, LongConsumer progress) {
     this.parts = parts.iterator();
     this.progress = progress;

@@ -26,7 +26,11 @@ import java.util.Optional;
 public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsTruncated) {
   private static final String AS_RAW = "--format raw if its bytes are the disk";
 
-  /** Returns the resolver for a data disk, meaning any disk after the system disk. That resolver ignores {@code --format} if the file is an OVA or its extension matches its content, because users usually mean the option for the system disk. */
+  /**
+   * Returns the resolver for a data disk, meaning any disk after the system disk. That resolver
+   * ignores {@code --format} if the file is an OVA or its extension matches its content, because
+   * users usually mean the option for the system disk.
+   */
   ImportFormatResolver ofDataDisk(String shown, Optional<FileKind> kind) {
     Optional<ImageFormat> named = ImageFormat.ofFileName(Compression.unpackedName(shown));
     boolean agrees =
@@ -66,7 +70,11 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
     return isRaw() ? Optional.empty() : content;
   }
 
-  /** Whether to treat a file as an OVA archive. True if its name {@code shown} ends in {@code .ova}, ignoring a compression suffix, or if it is a tar archive on standard input and no format was given. */
+  /**
+   * Whether to treat a file as an OVA archive. True if its name {@code shown} ends in {@code .ova},
+   * ignoring a compression suffix, or if it is a tar archive on standard input and no format was
+   * given.
+   */
   boolean isOva(String shown, Optional<FileKind> kind) throws CommandFailure {
     if (isNamedOva(shown) && format.isPresent()) {
       throw CommandFailure.refused(
@@ -82,8 +90,11 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
     return Compression.unpackedName(shown).toLowerCase(Locale.ROOT).endsWith(".ova");
   }
 
-  /** Determines the format of a decompressed, single-disk image file named {@code shown}.
- * @param kind the file type detected from its content; empty if it looks like a raw disk */
+  /**
+   * Determines the format of a decompressed, single-disk image file named {@code shown}.
+   *
+   * @param kind the file type detected from its content; empty if it looks like a raw disk
+   */
   ImageFormat formatOf(String shown, Optional<FileKind> kind) throws CommandFailure {
     if (shown.matches("(?is).*\\.(ovf|mf)") && format.isEmpty()) {
       throw CommandFailure.refused(

@@ -27,7 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns the inputs of one import into open raw disks, by inspecting, unpacking and converting them, and keeps them open until it is closed. Used by one thread. */
+/**
+ * Turns the inputs of one import into open raw disks, by inspecting, unpacking and converting them,
+ * and keeps them open until it is closed. Used by one thread.
+ */
 public final class ImportSourceDisks implements AutoCloseable {
   private static final int SECTOR_BYTES = 512;
   private static final Path STANDARD_INPUT = Path.of("/dev/stdin");

@@ -24,7 +24,11 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.io.function.IOSupplier;
 
-/** Creates and owns the temporary files into which one import unpacks and converts its disks. The files are sparse, and on Linux they are unlinked, so a crash leaves nothing behind. Used by one thread. */
+/**
+ * Creates and owns the temporary files into which one import unpacks and converts its disks. The
+ * files are sparse, and on Linux they are unlinked, so a crash leaves nothing behind. Used by one
+ * thread.
+ */
 public final class ImportWorkspace implements AutoCloseable {
   public static final long DEFAULT_UNPACKED_BYTES = 100L << 30;
 
@@ -93,8 +97,11 @@ public final class ImportWorkspace implements AutoCloseable {
     }
   }
 
-  /** Concatenates the file ranges, and decompresses them into one temporary file.
- * @param name labels the work in the progress display */
+  /**
+   * Concatenates the file ranges, and decompresses them into one temporary file.
+   *
+   * @param name labels the work in the progress display
+   */
   DiskFileRange unpacked(List<DiskFileRange> parts, String name, Compression compression)
       throws IOException, ImageRefusedException {
     try (InputStream packed = read(parts, name, "unpacking");
@@ -236,7 +243,10 @@ public final class ImportWorkspace implements AutoCloseable {
     return file.path();
   }
 
-  /** Returns the exception's message for the user. If the temporary directory is full, appends its free space and a hint to use {@code --temp-dir}. */
+  /**
+   * Returns the exception's message for the user. If the temporary directory is full, appends its
+   * free space and a hint to use {@code --temp-dir}.
+   */
   String explain(IOException problem) {
     String reason = String.valueOf(problem.getMessage());
     return reason.contains("No space left") || reason.contains("File too large")

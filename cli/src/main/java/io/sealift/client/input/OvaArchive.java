@@ -29,7 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Extracts the disks from an OVA: a tar archive with a VM's OVF descriptor, its disks, and usually a checksum file ({@code .mf}). The import fails unless every described disk can be read. */
+/**
+ * Extracts the disks from an OVA: a tar archive with a VM's OVF descriptor, its disks, and usually
+ * a checksum file ({@code .mf}). The import fails unless every described disk can be read.
+ */
 final class OvaArchive {
   private static final int MAX_TEXT_BYTES = 8 << 20;
 
@@ -214,7 +217,10 @@ final class OvaArchive {
     return names.stream().map(files::get).toList();
   }
 
-  /** Verifies the checksums from the OVA's {@code .mf} file, and refuses a disk that has none. A disk that is split into chunks needs a checksum for each chunk, or one for their concatenation. */
+  /**
+   * Verifies the checksums from the OVA's {@code .mf} file, and refuses a disk that has none. A
+   * disk that is split into chunks needs a checksum for each chunk, or one for their concatenation.
+   */
   private void check(Map<String, ChecksumLine> sums) throws IOException, ImageRefusedException {
     Set<String> checked = new HashSet<>();
     for (Map.Entry<String, ChecksumLine> sum : sums.entrySet()) {

@@ -35,9 +35,13 @@ final class OvfDescription {
 
   private final List<XmlElement> elements;
 
-  /** A disk as the OVF file declares it.
- * @param format the URL by which OVF identifies the disk file's format, such as that of the VMDK specification; an empty string if none is given
- * @param file the file with the disk's content; empty for a blank disk */
+  /**
+   * A disk as the OVF file declares it.
+   *
+   * @param format the URL by which OVF identifies the disk file's format, such as that of the VMDK
+   *     specification; an empty string if none is given
+   * @param file the file with the disk's content; empty for a blank disk
+   */
   record VirtualDisk(String id, long capacityBytes, String format, Optional<FileReference> file) {
     Optional<ImageFormat> statedFormat() {
       if (format.contains("vmdk")) {
@@ -65,7 +69,10 @@ final class OvfDescription {
         "it describes several machines; export each one as its own OVA");
   }
 
-  /** Returns the disks in the order in which the OVF file lists them. Refuses a file with no disk, or with more than an image can have (17). */
+  /**
+   * Returns the disks in the order in which the OVF file lists them. Refuses a file with no disk,
+   * or with more than an image can have (17).
+   */
   List<VirtualDisk> disks() throws ImageRefusedException {
     // Disks are normally listed in <DiskSection>, but oVirt writes <Section> with a type attribute.
     // Accept both.
@@ -108,7 +115,10 @@ final class OvfDescription {
     return List.copyOf(disks.values());
   }
 
-  /** Whether another disk is in the first slot ({@code AddressOnParent} 0) of this disk's controller. If so, the VM might boot from that disk instead of this one. */
+  /**
+   * Whether another disk is in the first slot ({@code AddressOnParent} 0) of this disk's
+   * controller. If so, the VM might boot from that disk instead of this one.
+   */
   boolean isAttachedLater(VirtualDisk disk) {
     List<Map<String, String>> drives =
         items().stream().filter(item -> diskOf(item).isPresent()).toList();

@@ -11,9 +11,14 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Optional;
 
-/** Reads an import's disk image from standard input into a temporary file, because a pipe cannot be read again when a segment is retried.
- * @param sizeBytes the expected size of the input. Without it, a crash of the program that writes to the pipe looks like a normal end of file
- * @param checksum the expected checksum of the input */
+/**
+ * Reads an import's disk image from standard input into a temporary file, because a pipe cannot be
+ * read again when a segment is retried.
+ *
+ * @param sizeBytes the expected size of the input. Without it, a crash of the program that writes
+ *     to the pipe looks like a normal end of file
+ * @param checksum the expected checksum of the input
+ */
 public record StdinDisk(InputStream input, Optional<Long> sizeBytes, Optional<Checksum> checksum) {
   /** The file name that means standard input. */
   public static final Path ARGUMENT = Path.of("-");

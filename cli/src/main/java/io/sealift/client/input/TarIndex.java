@@ -43,7 +43,10 @@ final class TarIndex {
 
   private TarIndex() {}
 
-  /** Indexes a tar archive: maps each file's name to the byte range of its content, in archive order. */
+  /**
+   * Indexes a tar archive: maps each file's name to the byte range of its content, in archive
+   * order.
+   */
   static Map<String, DiskFileRange> read(DiskFileRange archive)
       throws IOException, ImageRefusedException {
     Map<String, DiskFileRange> files = new LinkedHashMap<>();
@@ -105,7 +108,10 @@ final class TarIndex {
     }
   }
 
-  /** Validates PAX header records such as {@code 19 size=8589934592}. Commons Compress skips a malformed record, while tar stops at it, so the two could see different files in one archive. */
+  /**
+   * Validates PAX header records such as {@code 19 size=8589934592}. Commons Compress skips a
+   * malformed record, while tar stops at it, so the two could see different files in one archive.
+   */
   private static void requireRecords(String text) throws ImageRefusedException {
     for (String rest = text; !rest.isEmpty(); ) {
       int length = Integer.parseInt(rest.substring(0, rest.indexOf(' ')));

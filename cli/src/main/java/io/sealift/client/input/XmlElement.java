@@ -16,8 +16,12 @@ import org.xml.sax.Attributes;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/** An element of an untrusted XML file. Namespaces are stripped from all names, because each OVF version uses different namespaces.
- * @param parent the name of the element around it */
+/**
+ * An element of an untrusted XML file. Namespaces are stripped from all names, because each OVF
+ * version uses different namespaces.
+ *
+ * @param parent the name of the element around it
+ */
 record XmlElement(String parent, String name, Map<String, String> attributes, StringBuilder text) {
   private static final int MAX_ELEMENTS = 100_000;
 
@@ -27,7 +31,10 @@ record XmlElement(String parent, String name, Map<String, String> attributes, St
         .filter(value -> !value.isEmpty());
   }
 
-  /** Parses XML into a flat list of all elements, in document order. Refuses a {@code DOCTYPE} declaration, which rules out XXE and entity expansion attacks. */
+  /**
+   * Parses XML into a flat list of all elements, in document order. Refuses a {@code DOCTYPE}
+   * declaration, which rules out XXE and entity expansion attacks.
+   */
   static List<XmlElement> parse(byte[] xml) throws ImageRefusedException {
     Collector collector = new Collector();
     try {

@@ -31,7 +31,10 @@ public final class Qcow2Layout implements ExportFileLayout {
   private static final int ENTRIES = CLUSTER_BYTES / Long.BYTES;
   private static final int REFCOUNTS = CLUSTER_BYTES / Short.BYTES;
 
-  /** The qcow2 flag {@code QCOW_OFLAG_COPIED} of an L1 or L2 table entry: the cluster has a refcount of 1, so it can be written in place. */
+  /**
+   * The qcow2 flag {@code QCOW_OFLAG_COPIED} of an L1 or L2 table entry: the cluster has a refcount
+   * of 1, so it can be written in place.
+   */
   private static final long COPIED = 1L << 63;
 
   private final long diskBytes;
@@ -50,9 +53,12 @@ public final class Qcow2Layout implements ExportFileLayout {
   private final int data;
   private final int end;
 
-  /** Computes where each table and data cluster goes in the qcow2 file.
- * @param diskBytes the virtual disk's size
- * @param dataBlocks the disk's non-zero blocks, in any order */
+  /**
+   * Computes where each table and data cluster goes in the qcow2 file.
+   *
+   * @param diskBytes the virtual disk's size
+   * @param dataBlocks the disk's non-zero blocks, in any order
+   */
   public Qcow2Layout(long diskBytes, Collection<BlockSet> dataBlocks) {
     this.diskBytes = diskBytes;
     SortedMap<Integer, BitSet> used = usedEntries(dataBlocks);
@@ -127,7 +133,10 @@ public final class Qcow2Layout implements ExportFileLayout {
     return position(tableIndexes[table] * ENTRIES + entry) + filePosition % CLUSTER_BYTES;
   }
 
-  /** Returns the index of the 1-bit that has exactly {@code before} 1-bits below it. For example, with the bits 2, 5 and 9 set, {@code before == 1} yields 5. */
+  /**
+   * Returns the index of the 1-bit that has exactly {@code before} 1-bits below it. For example,
+   * with the bits 2, 5 and 9 set, {@code before == 1} yields 5.
+   */
   private static int setBit(BitSet bits, int before) {
     int left = before;
     int start = bits.nextSetBit(0);

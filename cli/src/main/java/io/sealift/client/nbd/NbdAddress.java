@@ -26,8 +26,11 @@ public record NbdAddress(String export, Path socket) {
     return FORM.matcher(text).matches();
   }
 
-  /** Parses a URL of the form {@code nbd+unix:///EXPORT?socket=PATH}.
- * @throws IllegalArgumentException if the text has another form */
+  /**
+   * Parses a URL of the form {@code nbd+unix:///EXPORT?socket=PATH}.
+   *
+   * @throws IllegalArgumentException if the text has another form
+   */
   public static NbdAddress parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches() || text.matches("(?s).*%(?!\\p{XDigit}{2}).*")) {

@@ -4,7 +4,12 @@ import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.FailureException;
 import java.util.List;
 
-/** Supplies the disks that an {@link NbdServer} serves. Implementations must be thread-safe. A call may block indefinitely, but must end when its thread is interrupted. If a call fails, the NBD client gets the exception's message, with {@code EPERM} for {@code FailureCode.TICKET_REFUSED} and {@code EIO} for all other codes. */
+/**
+ * Supplies the disks that an {@link NbdServer} serves. Implementations must be thread-safe. A call
+ * may block indefinitely, but must end when its thread is interrupted. If a call fails, the NBD
+ * client gets the exception's message, with {@code EPERM} for {@code FailureCode.TICKET_REFUSED}
+ * and {@code EIO} for all other codes.
+ */
 public interface NbdExports {
   /**
    * Lists the names of the exports.
@@ -21,8 +26,12 @@ public interface NbdExports {
    */
   Export open(String name) throws FailureException;
 
-  /** A disk that is opened for one NBD connection. Its content must never change, and its holes must read as zeros.
- * @param release a cleanup callback that the server runs once, after the last read has ended */
+  /**
+   * A disk that is opened for one NBD connection. Its content must never change, and its holes must
+   * read as zeros.
+   *
+   * @param release a cleanup callback that the server runs once, after the last read has ended
+   */
   record Export(FileDisk.SparseFile disk, Runnable release) implements AutoCloseable {
     @Override
     public void close() {

@@ -27,9 +27,12 @@ final class NbdHandshake implements AutoCloseable {
   private Optional<String> nameWithAllocation = Optional.empty();
   private Optional<NegotiatedSession> agreement = Optional.empty();
 
-  /** The export and the protocol extensions that the client has negotiated.
- * @param structured whether the client accepts NBD structured replies
- * @param allocation whether the client may ask which ranges of the disk are holes */
+  /**
+   * The export and the protocol extensions that the client has negotiated.
+   *
+   * @param structured whether the client accepts NBD structured replies
+   * @param allocation whether the client may ask which ranges of the disk are holes
+   */
   record NegotiatedSession(NbdExports.Export export, boolean structured, boolean allocation) {}
 
   NbdHandshake(NbdMessageChannel wire, NbdExports exports) {
@@ -37,7 +40,10 @@ final class NbdHandshake implements AutoCloseable {
     this.exports = exports;
   }
 
-  /** Runs the NBD handshake: answers the client's option requests until it has chosen an export. Returns empty if the client aborts. */
+  /**
+   * Runs the NBD handshake: answers the client's option requests until it has chosen an export.
+   * Returns empty if the client aborts.
+   */
   Optional<NegotiatedSession> run() throws IOException {
     wire.send(
         ByteBuffer.allocate(18)

@@ -1,6 +1,9 @@
 package io.sealift.client.nbd;
 
-/** The constants of the NBD protocol: magic numbers, flags, options, commands and error codes. See {@code doc/proto.md} of the NetworkBlockDevice project. */
+/**
+ * The constants of the NBD protocol: magic numbers, flags, options, commands and error codes. See
+ * {@code doc/proto.md} of the NetworkBlockDevice project.
+ */
 final class NbdProtocol {
   static final long MAGIC = 0x4e42444d41474943L;
   static final long OPTION_MAGIC = 0x49484156454f5054L;

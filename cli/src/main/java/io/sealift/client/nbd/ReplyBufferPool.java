@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** A pool of reply buffers that all connections of an NBD server share. Allocates them on demand, up to 24 MiB in total. Thread-safe. */
+/**
+ * A pool of reply buffers that all connections of an NBD server share. Allocates them on demand, up
+ * to 24 MiB in total. Thread-safe.
+ */
 final class ReplyBufferPool {
   private static final int COUNT = 96;
   private static final int DATA_BYTES = 128 << 10;
@@ -27,7 +30,10 @@ final class ReplyBufferPool {
     private static final int HEADER_BYTES = 32;
     final byte[] data;
 
-    /** The NBD reply to send, with header and data. It is a direct buffer: the JDK would copy a heap buffer into a direct one, and keep one of those for each thread. */
+    /**
+     * The NBD reply to send, with header and data. It is a direct buffer: the JDK would copy a heap
+     * buffer into a direct one, and keep one of those for each thread.
+     */
     final ByteBuffer message;
 
     Buffer(int dataBytes) {
@@ -36,8 +42,12 @@ final class ReplyBufferPool {
     }
   }
 
-  /** Takes a buffer from the pool without blocking. Empty if none is available.
- * @param mayUseReserve whether the last {@link #RESERVED} buffers may be taken; true for a connection with no request in progress */
+  /**
+   * Takes a buffer from the pool without blocking. Empty if none is available.
+   *
+   * @param mayUseReserve whether the last {@link #RESERVED} buffers may be taken; true for a
+   *     connection with no request in progress
+   */
   synchronized Optional<Buffer> take(boolean mayUseReserve) {
     if (taken >= (mayUseReserve ? COUNT : COUNT - RESERVED)) {
       return Optional.empty();

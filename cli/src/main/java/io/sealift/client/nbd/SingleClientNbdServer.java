@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * behind. Thread-safe.
  */
 public final class SingleClientNbdServer implements AutoCloseable {
-  /** The longest {@code java.io.tmpdir} path under which the socket is created; otherwise {@code /tmp} is used. The socket's whole path must fit into 100 bytes. */
+  /**
+   * The longest {@code java.io.tmpdir} path under which the socket is created; otherwise {@code
+   * /tmp} is used. The socket's whole path must fit into 100 bytes.
+   */
   private static final int MAX_PARENT_BYTES = 60;
 
   private final Path directory;

@@ -20,7 +20,10 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Creates and deletes the file of a listening Unix socket, and sets the file permissions that decide who may connect. Immutable. */
+/**
+ * Creates and deletes the file of a listening Unix socket, and sets the file permissions that
+ * decide who may connect. Immutable.
+ */
 final class SocketFile {
   /**
    * The longest socket path. The JDK allows 106 bytes, but the socket is first bound at a temporary

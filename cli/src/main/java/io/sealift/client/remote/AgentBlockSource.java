@@ -34,7 +34,11 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
    */
   private static final int SILENT_TRIES = 3;
 
-  /** How long cached blocks are served after an agent's last response. It bounds how long reads continue after the region's Vault token is revoked: agents notice that within a minute, so the total stays below two minutes. */
+  /**
+   * How long cached blocks are served after an agent's last response. It bounds how long reads
+   * continue after the region's Vault token is revoked: agents notice that within a minute, so the
+   * total stays below two minutes.
+   */
   private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private record AgentSession(

@@ -14,7 +14,10 @@ interface BlockSource {
    */
   void awaitPermission() throws FailureException, InterruptedException;
 
-  /** Fetches the blocks without retrying, and passes them to {@code writer} in ascending order. They may total at most {@link BlockReadRequest#MAX_BYTES}. */
+  /**
+   * Fetches the blocks without retrying, and passes them to {@code writer} in ascending order. They
+   * may total at most {@link BlockReadRequest#MAX_BYTES}.
+   */
   void fetch(BlockSet blocks, SegmentWriter writer) throws IOException, InterruptedException;
 
   /**

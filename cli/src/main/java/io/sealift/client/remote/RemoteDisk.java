@@ -190,8 +190,12 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     return count;
   }
 
-  /** Requests the uncached blocks in the range {@code [first, first + count)}, stopping at the end of the segment. Returns the cache entry of the first requested block.
- * @param aheadBytes the size of one block if this is read-ahead, and otherwise 0 */
+  /**
+   * Requests the uncached blocks in the range {@code [first, first + count)}, stopping at the end
+   * of the segment. Returns the cache entry of the first requested block.
+   *
+   * @param aheadBytes the size of one block if this is read-ahead, and otherwise 0
+   */
   private BlockCache.Entry request(int first, int count, int aheadBytes) {
     int segment = (int) ((long) first * blockBytes / geometry.segmentSizeBytes());
     int start = (int) geometry.firstBlock(segment);

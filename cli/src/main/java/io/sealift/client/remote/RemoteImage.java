@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One reader's handle on an image of a {@link RemoteImagePool}. The image's disks can be read until the handle is closed. Thread-safe. */
+/**
+ * One reader's handle on an image of a {@link RemoteImagePool}. The image's disks can be read until
+ * the handle is closed. Thread-safe.
+ */
 public final class RemoteImage implements AutoCloseable {
   private final ImageJson description;
   private final List<AgentBlockSource> disks;

@@ -46,7 +46,11 @@ public final class RemoteImagePool implements AutoCloseable {
    */
   private static final Duration IDLE = Duration.ofMinutes(1);
 
-  /** The timeout for requests to a coordinator, which is asked when the site does not know an image. It is short, so that such a lookup fails within 5 seconds even if the head office is unreachable. */
+  /**
+   * The timeout for requests to a coordinator, which is asked when the site does not know an image.
+   * It is short, so that such a lookup fails within 5 seconds even if the head office is
+   * unreachable.
+   */
   static final Duration OFFICE_LIMIT = Duration.ofSeconds(4);
 
   private static final class OpenImage {

@@ -1,4 +1,7 @@
-/** Exports the disks of images to hypervisors over NBD. The package {@code client.remote} fetches their blocks from the agents. */
+/**
+ * Exports the disks of images to hypervisors over NBD. The package {@code client.remote} fetches
+ * their blocks from the agents.
+ */
 @NullMarked
 package io.sealift.client.serve;
 

@@ -50,9 +50,13 @@ public final class KnownSitesCache {
     }
   }
 
-  /** The cached agents and signing keys of one region.
- * @param signingKeys the coordinators' keys that may have signed the site's images
- * @param isListed false if the region is missing from the last site list that a coordinator sent, for example because it was removed */
+  /**
+   * The cached agents and signing keys of one region.
+   *
+   * @param signingKeys the coordinators' keys that may have signed the site's images
+   * @param isListed false if the region is missing from the last site list that a coordinator sent,
+   *     for example because it was removed
+   */
   public record SavedSite(
       RegionId region, List<SiteAgentJson> agents, List<String> signingKeys, boolean isListed) {}
 

@@ -133,7 +133,10 @@ public final class SiteClient {
     return catalog(images(SiteImageCatalog.choiceFor(text))).find(text);
   }
 
-  /** Returns the description of the image with this id. If the id belongs to a failed or lost copy, describes the image that has replaced it. */
+  /**
+   * Returns the description of the image with this id. If the id belongs to a failed or lost copy,
+   * describes the image that has replaced it.
+   */
   public ImageJson describe(ImageId id) throws IOException, InterruptedException {
     return catalog(images(new ImageSelector(Optional.empty(), Optional.of(id)))).find(id).image();
   }

@@ -36,7 +36,10 @@ import java.util.Map;
  */
 record SiteConnection(
     SiteAgentJson agent, HttpTarget server, Greeting greeting, HostAccessKeyProof proof) {
-  /** The TCP connect timeout. It is short, because the agent is at the same site, but long enough for TCP to resend one lost packet after a second. */
+  /**
+   * The TCP connect timeout. It is short, because the agent is at the same site, but long enough
+   * for TCP to resend one lost packet after a second.
+   */
   private static final Duration REACH = Duration.ofMillis(1500);
 
   /** The response timeout. It is generous, because many VMs start at once after a power cut. */

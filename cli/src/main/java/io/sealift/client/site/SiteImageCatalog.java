@@ -75,7 +75,11 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     }
   }
 
-  /** Returns the filter with which to request images from an agent, so that {@link #find} can resolve {@code text}. It selects by id for a full id, by name for a name such as {@code web:7}, and all images for an id prefix. */
+  /**
+   * Returns the filter with which to request images from an agent, so that {@link #find} can
+   * resolve {@code text}. It selects by id for a full id, by name for a name such as {@code web:7},
+   * and all images for an id prefix.
+   */
   static HostApi.ImageSelector choiceFor(String text) {
     if (WHOLE_ID.matcher(text).matches()) {
       return new HostApi.ImageSelector(Optional.empty(), Optional.of(new ImageId(text)));
@@ -157,7 +161,10 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     return new ImageFound(image, List.of(image), notice);
   }
 
-  /** Finds the image with this id. If the id belongs to a failed or lost copy, which a linked disk may still name, finds the image that has replaced it. */
+  /**
+   * Finds the image with this id. If the id belongs to a failed or lost copy, which a linked disk
+   * may still name, finds the image that has replaced it.
+   */
   SiteImage find(ImageId id) throws RestFailure {
     return images.stream()
         .filter(entry -> entry.hasId(id))

@@ -89,8 +89,12 @@ public final class SiteRequestRouter {
     return known().session();
   }
 
-  /** Returns the names of the regions that the access key can use, from this host's site cache. Asks a coordinator only if nothing is cached.
- * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable */
+  /**
+   * Returns the names of the regions that the access key can use, from this host's site cache. Asks
+   * a coordinator only if nothing is cached.
+   *
+   * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable
+   */
   public List<String> regions() throws IOException, InterruptedException {
     List<SavedSite> all = known().sites();
     List<SavedSite> listed = all.stream().filter(SavedSite::isListed).toList();
@@ -130,11 +134,17 @@ public final class SiteRequestRouter {
         : askOfficeFirst(region, atSite, atOffice);
   }
 
-  /** Sends a request to the region's site, and falls back to the head office if that fails.
- * @param wasGranted whether the site has allowed this request before. If so, an unreachable site causes no fallback, because a head office that was restored from a backup might refuse access that the site still allows
- * @throws RestFailure if the request is refused
- * @throws ForgedImageException if the site's response is forged; the head office is then not asked
- * @throws E if {@code atOffice} throws it */
+  /**
+   * Sends a request to the region's site, and falls back to the head office if that fails.
+   *
+   * @param wasGranted whether the site has allowed this request before. If so, an unreachable site
+   *     causes no fallback, because a head office that was restored from a backup might refuse
+   *     access that the site still allows
+   * @throws RestFailure if the request is refused
+   * @throws ForgedImageException if the site's response is forged; the head office is then not
+   *     asked
+   * @throws E if {@code atOffice} throws it
+   */
   public <A, E extends Exception> A ask(
       String region, boolean wasGranted, SiteCall<A> atSite, HeadOfficeCall<A, E> atOffice)
       throws IOException, InterruptedException, E {

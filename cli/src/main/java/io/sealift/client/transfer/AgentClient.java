@@ -213,8 +213,12 @@ public final class AgentClient {
     return new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
   }
 
-  /** Parses the agent's response to a transfer request. Uses only the port of the returned address, so that an agent cannot send the client to another machine.
- * @param proved the route on which the agent was reached and authenticated */
+  /**
+   * Parses the agent's response to a transfer request. Uses only the port of the returned address,
+   * so that an agent cannot send the client to another machine.
+   *
+   * @param proved the route on which the agent was reached and authenticated
+   */
   AnnouncedTransfer ready(BufferedResponse answer, DialRoute proved) throws IOException {
     SegmentTransferHandshake.Ready ready = decode(answer, SegmentTransferHandshake.Ready.class);
     return new AnnouncedTransfer(ports.block(proved, ready.endpoint().port()), ready.transferId());
@@ -252,7 +256,11 @@ public final class AgentClient {
     return hashes;
   }
 
-  /** Converts a transfer's failure to the exception by which callers decide what to do: {@link CorruptDataException} (read another copy), {@link LocalFileException} (give up), or a plain {@link IOException} (retry). A proxy's error is returned unwrapped. */
+  /**
+   * Converts a transfer's failure to the exception by which callers decide what to do: {@link
+   * CorruptDataException} (read another copy), {@link LocalFileException} (give up), or a plain
+   * {@link IOException} (retry). A proxy's error is returned unwrapped.
+   */
   static IOException failure(FailureException e) {
     if (e.getCause() instanceof ProxyException proxy) {
       return proxy;

@@ -17,7 +17,10 @@ final class AgentDataStream implements SealedChannel.ByteTransport, AutoCloseabl
   private final BlockConnection connection;
   private boolean isAnswered;
 
-  /** Wraps an open connection. The caller sends the HTTP request's headers itself, and then reads the response through this stream. */
+  /**
+   * Wraps an open connection. The caller sends the HTTP request's headers itself, and then reads
+   * the response through this stream.
+   */
   AgentDataStream(BlockConnection connection) {
     this.connection = connection;
   }

@@ -43,9 +43,15 @@ public final class BlockReadSession implements AutoCloseable {
     this.key = key;
   }
 
-  /** Fetches the blocks from the agent, verifies them, and passes them to {@code writer} in ascending order. They may total at most {@link BlockReadRequest#MAX_BYTES}.
- * @throws TransferRefusedException if the agent cannot decrypt the next block, or sends a wrong one
- * @throws AgentBusyException if the agent is busy; retry with this session. After any other failure, open a new session */
+  /**
+   * Fetches the blocks from the agent, verifies them, and passes them to {@code writer} in
+   * ascending order. They may total at most {@link BlockReadRequest#MAX_BYTES}.
+   *
+   * @throws TransferRefusedException if the agent cannot decrypt the next block, or sends a wrong
+   *     one
+   * @throws AgentBusyException if the agent is busy; retry with this session. After any other
+   *     failure, open a new session
+   */
   public void read(DiskHashes disk, BlockSet blocks, SegmentWriter writer) throws IOException {
     BlockReadRequest request =
         new BlockReadRequest(

@@ -53,10 +53,13 @@ public final class DiskDownload {
   private boolean isErasing;
   private volatile boolean damaged;
 
-  /** The tickets and transfer settings that the downloads of one image's disks share.
- * @param first the permit to start with
- * @param offers supplies a new permit when a segment is retried
- * @param timeout a download fails if no block arrives for this long */
+  /**
+   * The tickets and transfer settings that the downloads of one image's disks share.
+   *
+   * @param first the permit to start with
+   * @param offers supplies a new permit when a segment is retried
+   * @param timeout a download fails if no block arrives for this long
+   */
   public record DownloadSettings(
       AgentTransferPermit first,
       AgentTransferPermit.Source offers,
@@ -117,10 +120,15 @@ public final class DiskDownload {
         : new Qcow2Layout(geometry.sizeBytes(), hashes(progress).dataBlocks());
   }
 
-  /** Downloads the disk's missing segments into a partial export file, and syncs the file. When it resumes an interrupted export, it keeps only the segments that match the digest.
- * @param replaced the file that the export will replace; if it exists, its matching blocks are reused
- * @throws LocalFileException if the file cannot be written
- * @throws CorruptDataException if no reachable copy matches the digest */
+  /**
+   * Downloads the disk's missing segments into a partial export file, and syncs the file. When it
+   * resumes an interrupted export, it keeps only the segments that match the digest.
+   *
+   * @param replaced the file that the export will replace; if it exists, its matching blocks are
+   *     reused
+   * @throws LocalFileException if the file cannot be written
+   * @throws CorruptDataException if no reachable copy matches the digest
+   */
   public void toFile(PartialExportFile part, Path replaced, TransferProgress progress)
       throws IOException, InterruptedException {
     continues = !part.isEmpty();

@@ -34,7 +34,11 @@ import java.util.function.Consumer;
 public final class DownloadSourceSelector implements AgentTransferPermit.Source {
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
-  /** The minimum interval between two reports of the same corrupt snapshot to the coordinator, because a VM may reread a bad block endlessly. A single report is not enough, because verifying the image clears the reports. */
+  /**
+   * The minimum interval between two reports of the same corrupt snapshot to the coordinator,
+   * because a VM may reread a bad block endlessly. A single report is not enough, because verifying
+   * the image clears the reports.
+   */
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final SiteRequestRouter sites;
@@ -71,7 +75,10 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
     this.warnings = warnings;
   }
 
-  /** Makes {@link #ask} try the head office before the site. The site comes first again once the head office is unreachable, or offers the copy in that same site. */
+  /**
+   * Makes {@link #ask} try the head office before the site. The site comes first again once the
+   * head office is unreachable, or offers the copy in that same site.
+   */
   public void preferOffice() {
     prefersOffice = true;
   }
@@ -104,7 +111,11 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
     return remember(answer, false);
   }
 
-  /** Checks that the disk digests in a download offer yield the image's digest, and saves the offer under the id of each of its snapshots. Every offer, from a site or a coordinator, must pass this check. */
+  /**
+   * Checks that the disk digests in a download offer yield the image's digest, and saves the offer
+   * under the id of each of its snapshots. Every offer, from a site or a coordinator, must pass
+   * this check.
+   */
   private DownloadJson remember(DownloadJson answer, boolean fromSite) throws RestFailure {
     Optional<String> flaw =
         DigestCheck.findMismatch(
@@ -132,7 +143,11 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
     }
   }
 
-  /** Whether this error is a permanent refusal, which is not retried. A site's "not found" does not count if the head office was unreachable and the site was not serving the image before: the site may just not know a new image yet. */
+  /**
+   * Whether this error is a permanent refusal, which is not retried. A site's "not found" does not
+   * count if the head office was unreachable and the site was not serving the image before: the
+   * site may just not know a new image yet.
+   */
   public boolean isFinal(IOException problem) {
     return problem instanceof RestFailure failure
         && failure.isFinalRefusal()

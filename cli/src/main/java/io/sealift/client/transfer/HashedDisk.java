@@ -59,9 +59,12 @@ public final class HashedDisk {
     this.kept = kept;
   }
 
-  /** Reads and hashes the disks, using all processors.
- * @param geometry maps a disk's size in bytes to its division into segments and blocks
- * @throws LocalFileException if a disk cannot be read, or changes meanwhile */
+  /**
+   * Reads and hashes the disks, using all processors.
+   *
+   * @param geometry maps a disk's size in bytes to its division into segments and blocks
+   * @throws LocalFileException if a disk cannot be read, or changes meanwhile
+   */
   public static List<HashedDisk> of(
       List<LocalDisk> files, LongFunction<SnapshotGeometry> geometry, TransferProgress progress)
       throws IOException, InterruptedException {
@@ -166,13 +169,20 @@ public final class HashedDisk {
     return hashes;
   }
 
-  /** Creates the {@link SegmentSender} that uploads one non-empty segment of this disk, as whole blocks or through {@code patch}. */
+  /**
+   * Creates the {@link SegmentSender} that uploads one non-empty segment of this disk, as whole
+   * blocks or through {@code patch}.
+   */
   SegmentSender sender(int segment, UploadPatchSender patch) throws FailureException {
     return new SegmentSender(raw(), hashes(segment), Optional.of(patch));
   }
 
-  /** Creates the sender that uploads this disk as a patch against the agent's older version. The caller must close it.
- * @param indexBytes the memory limit for the index of the older version's pages */
+  /**
+   * Creates the sender that uploads this disk as a patch against the agent's older version. The
+   * caller must close it.
+   *
+   * @param indexBytes the memory limit for the index of the older version's pages
+   */
   UploadPatchSender patch(SnapshotId snapshot, PatchBufferPool pool, long indexBytes) {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     FingerprintExchange survey =

@@ -19,7 +19,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Uploads an image's disks to an agent of the target region, skipping segments that were already uploaded. A resumed upload cannot mix in data of a changed file, because the import job fixes each disk's digest in advance. */
+/**
+ * Uploads an image's disks to an agent of the target region, skipping segments that were already
+ * uploaded. A resumed upload cannot mix in data of a changed file, because the import job fixes
+ * each disk's digest in advance.
+ */
 public final class ImageUpload {
   /**
    * The heap budget for indexing the older versions against which patches are computed. The patch
@@ -33,7 +37,9 @@ public final class ImageUpload {
   private final TransferMode transfer;
   private final AtomicLong sent = new AtomicLong();
 
-  /** The total size of the segments that the agent has stored completely, for the progress display. */
+  /**
+   * The total size of the segments that the agent has stored completely, for the progress display.
+   */
   private final AtomicLong done = new AtomicLong();
 
   /**
@@ -46,8 +52,11 @@ public final class ImageUpload {
   /** The segments that this upload has sent. The coordinator learns of them a little later. */
   private final Set<SegmentTransferRunner.SegmentRef> stored = ConcurrentHashMap.newKeySet();
 
-  /** Creates an upload of these disks, in the order of the import request.
- * @param transfer selects between sending whole blocks and a patch */
+  /**
+   * Creates an upload of these disks, in the order of the import request.
+   *
+   * @param transfer selects between sending whole blocks and a patch
+   */
   public ImageUpload(
       List<HashedDisk> disks, int connections, Duration timeout, TransferMode transfer) {
     this.disks = List.copyOf(disks);

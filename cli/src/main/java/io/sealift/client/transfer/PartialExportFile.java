@@ -34,7 +34,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes an export's output file so that an interrupted export can resume. A text file beside it holds the state: first a line with the format and the digest, then a line for each finished segment with its byte count. Either file could be damaged, so a resumed export verifies the listed segments again. The state file is locked, so that two exports cannot write to the same file. Thread-safe. */
+/**
+ * Writes an export's output file so that an interrupted export can resume. A text file beside it
+ * holds the state: first a line with the format and the digest, then a line for each finished
+ * segment with its byte count. Either file could be damaged, so a resumed export verifies the
+ * listed segments again. The state file is locked, so that two exports cannot write to the same
+ * file. Thread-safe.
+ */
 public final class PartialExportFile implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PartialExportFile.class);
   private static final FileAttribute<?> OWNER_ONLY =
@@ -97,14 +103,22 @@ public final class PartialExportFile implements AutoCloseable {
     }
   }
 
-  /** Opens the existing data file to resume an export. Checks its owner again, because another user could have created the file since the first check, and could then read the disk. */
+  /**
+   * Opens the existing data file to resume an export. Checks its owner again, because another user
+   * could have created the file since the first check, and could then read the disk.
+   */
   private FileChannel reopen() throws IOException, CommandFailure {
     requireOwn(file);
     return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** Opens the partial file. Resumes an interrupted export of the same disk content and format, or else starts a new one.
- * @throws CommandFailure with {@code REFUSED} if the file belongs to another user, was not created by an export, or is in use by another export */
+  /**
+   * Opens the partial file. Resumes an interrupted export of the same disk content and format, or
+   * else starts a new one.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the file belongs to another user, was not
+   *     created by an export, or is in use by another export
+   */
   public static PartialExportFile open(Path file, DiskHashes disk, ExportFileLayout layout)
       throws IOException, CommandFailure {
     requireOwn(stateFile(file));

@@ -98,9 +98,13 @@ final class SegmentTransferRunner {
         throws IOException, InterruptedException, FailureException;
   }
 
-  /** Transfers the segments in parallel, by calling {@code mover} for each.
- * @param show updates the progress display, and returns the bytes transferred so far, including partial segments; called regularly on the calling thread
- * @param retrying gets the error message once when segments begin to fail repeatedly */
+  /**
+   * Transfers the segments in parallel, by calling {@code mover} for each.
+   *
+   * @param show updates the progress display, and returns the bytes transferred so far, including
+   *     partial segments; called regularly on the calling thread
+   * @param retrying gets the error message once when segments begin to fail repeatedly
+   */
   void run(
       List<SegmentRef> pieces, TransferAction mover, LongSupplier show, Consumer<String> retrying)
       throws IOException, InterruptedException {

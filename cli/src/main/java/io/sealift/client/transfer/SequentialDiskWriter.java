@@ -32,7 +32,11 @@ final class SequentialDiskWriter {
     layout.writeHead((bytes, position) -> append(bytes));
   }
 
-  /** Announces which blocks the next segment download will deliver. Writes the zeros before the first of them right away, because writing a long gap during the download would stall the connection to the agent. */
+  /**
+   * Announces which blocks the next segment download will deliver. Writes the zeros before the
+   * first of them right away, because writing a long gap during the download would stall the
+   * connection to the agent.
+   */
   void expect(BlockSet blocks) throws LocalFileException {
     for (int block : blocks.numbers()) {
       awaited.add(layout.filePosition(blocks.geometry().blockOffset(blocks.segment(), block)));

@@ -1,6 +1,9 @@
 package io.sealift.client.transfer;
 
-/** A listener for the progress of an upload or download. Its byte counts exclude blocks of zeros, which are not sent. */
+/**
+ * A listener for the progress of an upload or download. Its byte counts exclude blocks of zeros,
+ * which are not sent.
+ */
 @FunctionalInterface
 public interface TransferProgress {
   /**

@@ -72,8 +72,13 @@ public interface Disk extends AutoCloseable {
     return new BlockHashes(blocks, hashes.array());
   }
 
-  /** Returns those blocks of {@code wanted} that might be reusable from this disk. By default, these are the blocks at whose offset this disk holds any data. The caller must still check each block against its hash.
- * @throws FailureException as {@link #read} does */
+  /**
+   * Returns those blocks of {@code wanted} that might be reusable from this disk. By default, these
+   * are the blocks at whose offset this disk holds any data. The caller must still check each block
+   * against its hash.
+   *
+   * @throws FailureException as {@link #read} does
+   */
   default BlockSet candidates(BlockHashes wanted) throws FailureException {
     return wanted.blocks().and(dataBlocks(wanted.blocks().segment()).toBitSet());
   }

@@ -59,8 +59,11 @@ public final class DiskHashes {
     }
   }
 
-  /** Collects a disk's segment hashes, and computes its digest from them.
- * @param segments each segment at most once, in any order; segments of only zeros are optional */
+  /**
+   * Collects a disk's segment hashes, and computes its digest from them.
+   *
+   * @param segments each segment at most once, in any order; segments of only zeros are optional
+   */
   public DiskHashes(SnapshotGeometry geometry, Collection<Segment> segments) {
     this.geometry = geometry;
     this.segments =
@@ -129,8 +132,12 @@ public final class DiskHashes {
     return digest;
   }
 
-  /** Derives a 32-byte secret from the disk's segment hashes, so that only a holder of the disk can compute it. A region that knows the digest, but does not have the disk, cannot.
- * @param purpose a label; different labels give independent secrets */
+  /**
+   * Derives a 32-byte secret from the disk's segment hashes, so that only a holder of the disk can
+   * compute it. A region that knows the digest, but does not have the disk, cannot.
+   *
+   * @param purpose a label; different labels give independent secrets
+   */
   public byte[] secret(String purpose) {
     return Hashes.hmacSha256(Hashes.newSha256().digest(encode()), "sealift secret 1", purpose);
   }

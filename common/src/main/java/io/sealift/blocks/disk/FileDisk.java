@@ -14,12 +14,20 @@ import java.util.stream.IntStream;
 public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) implements Disk {
   private static final int PROBE_BYTES = 4 << 10;
 
-  /** Read-only random access to a file or a similar byte source, which can report its holes (unallocated ranges of zeros). Positions and lengths are in bytes. */
+  /**
+   * Read-only random access to a file or a similar byte source, which can report its holes
+   * (unallocated ranges of zeros). Positions and lengths are in bytes.
+   */
   public interface SparseFile {
     long sizeBytes();
 
-    /** Reads exactly {@code length} bytes from the file offset {@code position} into the array, starting at {@code offset}.
- * @throws FailureException with {@code FILE_REFUSED} if a local file cannot be read, or has become too short */
+    /**
+     * Reads exactly {@code length} bytes from the file offset {@code position} into the array,
+     * starting at {@code offset}.
+     *
+     * @throws FailureException with {@code FILE_REFUSED} if a local file cannot be read, or has
+     *     become too short
+     */
     void read(long position, byte[] into, int offset, int length) throws FailureException;
 
     /**

@@ -2,7 +2,10 @@ package io.sealift.blocks.disk;
 
 import io.sealift.model.FailureException;
 
-/** Supplies blocks from data that the receiver already has, such as an older version, so that they need not be transferred. They might be wrong, so the receiver checks each against its hash. */
+/**
+ * Supplies blocks from data that the receiver already has, such as an older version, so that they
+ * need not be transferred. They might be wrong, so the receiver checks each against its hash.
+ */
 public interface LocalBlockSource {
   /**
    * Returns the wanted blocks that may already exist locally, at the same disk offset.

@@ -2,7 +2,10 @@ package io.sealift.blocks.disk;
 
 import io.sealift.model.FailureException;
 
-/** The destination for the verified blocks of one segment. Callers write each block at most once, in any order. */
+/**
+ * The destination for the verified blocks of one segment. Callers write each block at most once, in
+ * any order.
+ */
 @FunctionalInterface
 public interface SegmentWriter {
   /**

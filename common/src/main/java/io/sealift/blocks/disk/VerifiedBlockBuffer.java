@@ -100,7 +100,10 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
     return length;
   }
 
-  /** Whether {@link #frame} holds zstd data rather than the plain block. If so, a writer can store it without compressing the block again. */
+  /**
+   * Whether {@link #frame} holds zstd data rather than the plain block. If so, a writer can store
+   * it without compressing the block again.
+   */
   public boolean isCompressed() {
     return frameLength < length;
   }

@@ -13,7 +13,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the base of a delta transfer: an older version of the disk, whose data need not be sent again. Damaged parts of the base are treated as missing and are transferred instead, so they never affect the new disk. Used by one thread at a time. */
+/**
+ * Reads the base of a delta transfer: an older version of the disk, whose data need not be sent
+ * again. Damaged parts of the base are treated as missing and are transferred instead, so they
+ * never affect the new disk. Used by one thread at a time.
+ */
 public final class DeltaBase implements LocalBlockSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(DeltaBase.class);
   private static final long NOWHERE = -1;
@@ -37,7 +41,10 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
   private byte[] held = {};
   private int heldLength;
 
-  /** Opens the disk of an older version. {@link DeltaBase} calls it again every few seconds, from any thread, to notice if access has ended, for example because the disk's key was disabled. */
+  /**
+   * Opens the disk of an older version. {@link DeltaBase} calls it again every few seconds, from
+   * any thread, to notice if access has ended, for example because the disk's key was disabled.
+   */
   @FunctionalInterface
   public interface Opener {
     /**
@@ -58,9 +65,14 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return new DeltaBase(Optional.empty());
   }
 
-  /** Opens an older version. Returns an empty base if that fails, or if its block or segment size differs from that of {@code newer}.
- * @param newer the geometry of the disk that is received
- * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE} */
+  /**
+   * Opens an older version. Returns an empty base if that fails, or if its block or segment size
+   * differs from that of {@code newer}.
+   *
+   * @param newer the geometry of the disk that is received
+   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
   public static DeltaBase open(Opener opener, SnapshotGeometry newer) throws FailureException {
     try {
       Disk disk = opener.open();
@@ -80,8 +92,13 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return new DeltaBase(Optional.of(new OpenDisk(disk, () -> disk)));
   }
 
-  /** Whether there is an older version that can still be opened. Checks this every few seconds, and stays false once opening has failed, for example because the key was disabled.
- * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE} */
+  /**
+   * Whether there is an older version that can still be opened. Checks this every few seconds, and
+   * stays false once opening has failed, for example because the key was disabled.
+   *
+   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
   public boolean isPresent() throws FailureException {
     if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
       try {
@@ -152,7 +169,10 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return opened.map(own -> own.disk().maxDataBytes()).orElse(0L);
   }
 
-  /** The older version's block size in bytes, or {@link Integer#MAX_VALUE} if there is no older version. */
+  /**
+   * The older version's block size in bytes, or {@link Integer#MAX_VALUE} if there is no older
+   * version.
+   */
   int blockBytes() {
     return opened.map(own -> own.disk().geometry().blockSizeBytes()).orElse(Integer.MAX_VALUE);
   }
@@ -162,7 +182,11 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     return disk().geometry();
   }
 
-  /** Rethrows {@code cause} if the store or key service is down. After other failures, the transfer sends the data that it could not reuse; but waiting for an outage to end is cheaper than sending everything over a slow link. */
+  /**
+   * Rethrows {@code cause} if the store or key service is down. After other failures, the transfer
+   * sends the data that it could not reuse; but waiting for an outage to end is cheaper than
+   * sending everything over a slow link.
+   */
   private static void requireNoOutage(FailureException cause) throws FailureException {
     if (cause.code().isServiceOutage()) {
       throw cause;

@@ -7,8 +7,15 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Lets a sender find pages of an older version by fingerprint or anchor, without that version's data. The index is built before the first search, not in the background, so the same input gives the same patch however busy the machine is.
- * <p>If memory is short, only every n-th page is indexed. When a search matches such a page, it also indexes the rest of that block, because adjacent files usually stay adjacent between versions. Immutable. */
+/**
+ * Lets a sender find pages of an older version by fingerprint or anchor, without that version's
+ * data. The index is built before the first search, not in the background, so the same input gives
+ * the same patch however busy the machine is.
+ *
+ * <p>If memory is short, only every n-th page is indexed. When a search matches such a page, it
+ * also indexes the rest of that block, because adjacent files usually stay adjacent between
+ * versions. Immutable.
+ */
 public final class DeltaBaseIndex {
   /**
    * The maximum total size of the blocks that one search adds to a sampled index. When the index
@@ -16,7 +23,11 @@ public final class DeltaBaseIndex {
    */
   private static final int MAX_NEAR_BYTES = 64 << 20;
 
-  /** The number of blocks whose fingerprints a search keeps in memory, instead of rereading them from the table's file. A small cache suffices, because a search alternates between only a few areas of the older version. */
+  /**
+   * The number of blocks whose fingerprints a search keeps in memory, instead of rereading them
+   * from the table's file. A small cache suffices, because a search alternates between only a few
+   * areas of the older version.
+   */
   private static final int CACHED_BLOCKS = 64;
 
   private final FingerprintTable table;
@@ -121,7 +132,10 @@ public final class DeltaBaseIndex {
       return -1;
     }
 
-    /** Returns the number of an older version's page whose anchor has this {@link ContentAnchors#key}, or -1 if none is indexed. */
+    /**
+     * Returns the number of an older version's page whose anchor has this {@link
+     * ContentAnchors#key}, or -1 if none is indexed.
+     */
     long withAnchor(long key) throws FailureException {
       for (PageIndex each : List.of(index, near)) {
         long page = each.find(key);
@@ -132,7 +146,11 @@ public final class DeltaBaseIndex {
       return -1;
     }
 
-    /** Indexes more pages near earlier matches, if the main index holds only a sample of the older version's pages. Adds all pages of each block that contains a page of {@code found}, up to a size limit. Returns false if the main index is already complete. */
+    /**
+     * Indexes more pages near earlier matches, if the main index holds only a sample of the older
+     * version's pages. Adds all pages of each block that contains a page of {@code found}, up to a
+     * size limit. Returns false if the main index is already complete.
+     */
     boolean widen(long[] found) throws FailureException {
       if (omitsPages) {
         int most = MAX_NEAR_BYTES / table.geometry().blockSizeBytes();

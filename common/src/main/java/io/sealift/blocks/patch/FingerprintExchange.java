@@ -40,7 +40,10 @@ import java.util.TreeMap;
  * </pre>
  */
 public final class FingerprintExchange implements AutoCloseable {
-  /** The maximum size of one response with page fingerprints, in bytes. The sender splits its requests to stay within it. */
+  /**
+   * The maximum size of one response with page fingerprints, in bytes. The sender splits its
+   * requests to stay within it.
+   */
   public static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /**
@@ -52,7 +55,11 @@ public final class FingerprintExchange implements AutoCloseable {
   static final byte OUTLINE = 'O';
   static final byte PRINTS = 'P';
 
-  /** The sender requests fingerprints for at most this many bytes of the older version per changed byte. Fingerprints take 0.3 % of the data that they cover, so they add at most 5 % to the size of the change. */
+  /**
+   * The sender requests fingerprints for at most this many bytes of the older version per changed
+   * byte. Fingerprints take 0.3 % of the data that they cover, so they add at most 5 % to the size
+   * of the change.
+   */
   private static final int OLD_BYTES_PER_CHANGED = 16;
 
   /** Supplies the block hashes of the disk that is being sent, one segment at a time. */
@@ -75,7 +82,10 @@ public final class FingerprintExchange implements AutoCloseable {
   private final int answerBytes;
   private final Deque<BlockSet> wanted = new ArrayDeque<>();
 
-  /** Maps each segment number to the blocks that have the same checksum in the older and the newer disk. */
+  /**
+   * Maps each segment number to the blocks that have the same checksum in the older and the newer
+   * disk.
+   */
   private final Map<Integer, BlockSet> unchanged = new TreeMap<>();
 
   private long wantedBytes;
@@ -84,9 +94,13 @@ public final class FingerprintExchange implements AutoCloseable {
   private OptionalInt nextSegment = OptionalInt.of(0);
   private List<BlockSet> asked = List.of();
 
-  /** Prepares the sender's side of an exchange for the disk {@code newer}.
- * @param directory where the {@link FingerprintTable} creates its temporary file
- * @param answerBytes the largest response that the connection can carry, between {@link #MAX_OUTLINE_BYTES} and {@link #MAX_ANSWER_BYTES} */
+  /**
+   * Prepares the sender's side of an exchange for the disk {@code newer}.
+   *
+   * @param directory where the {@link FingerprintTable} creates its temporary file
+   * @param answerBytes the largest response that the connection can carry, between {@link
+   *     #MAX_OUTLINE_BYTES} and {@link #MAX_ANSWER_BYTES}
+   */
   public FingerprintExchange(
       DiskHashes newer, PageHasher pages, ReuseGranularity reuse, Path directory, int answerBytes) {
     this.newer = newer;
@@ -120,7 +134,11 @@ public final class FingerprintExchange implements AutoCloseable {
     return table;
   }
 
-  /** Returns the blocks of a segment that are identical in the newer disk and the receiver's older version. Leave them out of the patch: the {@link #table} might lack their fingerprints, and the encoder would then send them as new data. Thread-safe once the exchange is complete. */
+  /**
+   * Returns the blocks of a segment that are identical in the newer disk and the receiver's older
+   * version. Leave them out of the patch: the {@link #table} might lack their fingerprints, and the
+   * encoder would then send them as new data. Thread-safe once the exchange is complete.
+   */
   public BitSet unchangedIn(int segment) {
     return Optional.ofNullable(unchanged.get(segment))
         .map(BlockSet::toBitSet)
@@ -226,7 +244,10 @@ public final class FingerprintExchange implements AutoCloseable {
     return equal;
   }
 
-  /** Shortens a block's SHA-256 to the 32-bit checksum by which sender and receiver find unchanged blocks. A collision is harmless: the reused block fails its hash check, and is then sent whole. */
+  /**
+   * Shortens a block's SHA-256 to the 32-bit checksum by which sender and receiver find unchanged
+   * blocks. A collision is harmless: the reused block fails its hash check, and is then sent whole.
+   */
   static int mark(PageHasher pages, BlockHashes hashes, int block) {
     return (int) pages.hash(hashes.of(block), 0, BlockHash.LENGTH);
   }

@@ -12,9 +12,16 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The receiver's side of a {@link FingerprintExchange}: answers the sender's requests for checksums and fingerprints of the older version. The total size of the responses is limited, so a sender cannot use up a metered link. Use it only on the thread that uses its {@link DeltaBase}. */
+/**
+ * The receiver's side of a {@link FingerprintExchange}: answers the sender's requests for checksums
+ * and fingerprints of the older version. The total size of the responses is limited, so a sender
+ * cannot use up a metered link. Use it only on the thread that uses its {@link DeltaBase}.
+ */
 public final class FingerprintResponder {
-  /** Limits the total size of all responses to about 1/128 of the older version's data. That is twice what an honest sender requests, even with the smallest blocks. */
+  /**
+   * Limits the total size of all responses to about 1/128 of the older version's data. That is
+   * twice what an honest sender requests, even with the smallest blocks.
+   */
   private static final int DATA_PER_ANSWER_BYTE = 128;
 
   /**
@@ -45,8 +52,13 @@ public final class FingerprintResponder {
         2L * FingerprintExchange.MAX_ANSWER_BYTES + older.maxDataBytes() / DATA_PER_ANSWER_BYTE;
   }
 
-  /** Answers one request in which the patch's sender asks for block checksums or page fingerprints of the older version.
- * @throws MessageFormatException if the request is malformed, or the responses have reached their total size limit */
+  /**
+   * Answers one request in which the patch's sender asks for block checksums or page fingerprints
+   * of the older version.
+   *
+   * @throws MessageFormatException if the request is malformed, or the responses have reached their
+   *     total size limit
+   */
   public byte[] respond(byte[] question) throws FailureException, MessageFormatException {
     require(budget > 0, "asks about the older version again and again");
     ByteBuffer in = ByteBuffer.wrap(question);

@@ -42,7 +42,11 @@ public final class FingerprintTable implements AutoCloseable {
   private final AeadCipher cipher;
   private final int printBytes;
 
-  /** For each segment, the blocks whose fingerprints are in the encrypted file. Each block's fingerprints are written only once: the block number is the encryption nonce, which must never be reused. */
+  /**
+   * For each segment, the blocks whose fingerprints are in the encrypted file. Each block's
+   * fingerprints are written only once: the block number is the encryption nonce, which must never
+   * be reused.
+   */
   private final NavigableMap<Integer, BitSet> known = new TreeMap<>();
 
   /**

@@ -7,8 +7,13 @@ import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Computes the fingerprint, a short hash, of each 4 KiB page of a disk. File systems align files to pages, so equal files have equal pages, wherever they are on the disk.
- * <p>Equal fingerprints do not prove equal pages. So each rebuilt block is still verified against its hash. Safe for use by many threads. */
+/**
+ * Computes the fingerprint, a short hash, of each 4 KiB page of a disk. File systems align files to
+ * pages, so equal files have equal pages, wherever they are on the disk.
+ *
+ * <p>Equal fingerprints do not prove equal pages. So each rebuilt block is still verified against
+ * its hash. Safe for use by many threads.
+ */
 public final class PageHasher {
   /** Size of a page in bytes. Only the last page of a disk may be shorter. */
   public static final int BYTES = 4096;
@@ -35,7 +40,10 @@ public final class PageHasher {
     return new PageHasher(ByteBuffer.wrap(Hashes.newSha256().digest(seed)).getLong());
   }
 
-  /** Returns the hasher for importing a snapshot, seeded with the snapshot's id. A guessable seed is acceptable, because the fingerprints are sent encrypted. */
+  /**
+   * Returns the hasher for importing a snapshot, seeded with the snapshot's id. A guessable seed is
+   * acceptable, because the fingerprints are sent encrypted.
+   */
   public static PageHasher of(SnapshotId snapshot) {
     return new PageHasher(snapshot.value().hashCode());
   }

@@ -20,7 +20,11 @@ final class PageIndex {
   private static final long ENTRY_MASK = 0xFF_FFFF_FFFF_FFFFL;
   private static final long NUMBER_MASK = 0xFFFF_FFFFL;
 
-  /** The most slots that one lookup probes. The keys can be fingerprints sent by the patch's receiver, which could choose colliding ones to slow the sender down. Honest keys almost never reach the limit. */
+  /**
+   * The most slots that one lookup probes. The keys can be fingerprints sent by the patch's
+   * receiver, which could choose colliding ones to slow the sender down. Honest keys almost never
+   * reach the limit.
+   */
   private static final int MAX_TRIES = 1024;
 
   /**
@@ -56,7 +60,10 @@ final class PageIndex {
     }
   }
 
-  /** Returns the page number stored for this key, or -1. Entries hold only 3 bytes of the key's hash, so the result can be a false match. */
+  /**
+   * Returns the page number stored for this key, or -1. Entries hold only 3 bytes of the key's
+   * hash, so the result can be a false match.
+   */
   long find(long key) {
     int place = place(key * ContentAnchors.MIXER);
     long entry = place < 0 ? 0 : entry(place);
@@ -67,7 +74,10 @@ final class PageIndex {
     return (long) LONGS.get(entries, place * ENTRY_BYTES) & ENTRY_MASK;
   }
 
-  /** Returns the slot that holds the hashed key {@code mixed}, or else the free slot in which it belongs. Returns -1 after too many probes. */
+  /**
+   * Returns the slot that holds the hashed key {@code mixed}, or else the free slot in which it
+   * belongs. Returns -1 after too many probes.
+   */
   private int place(long mixed) {
     // The upper 32 bits of the hashed key select the first slot to probe. Entries store only the
     // lowest 3 bytes of the hashed key, so only those are compared.

@@ -17,7 +17,11 @@ final class PageMatcher {
   private final long[] fingerprints;
   private final long[] anchors;
 
-  /** For each page of the new data, the number of an identical page of the older version. Holds {@link PatchInstruction#ZEROS} for a page of zeros, and {@link PatchInstruction#NEW} if there is no match. */
+  /**
+   * For each page of the new data, the number of an identical page of the older version. Holds
+   * {@link PatchInstruction#ZEROS} for a page of zeros, and {@link PatchInstruction#NEW} if there
+   * is no match.
+   */
   private final long[] equal;
 
   /**
@@ -28,8 +32,12 @@ final class PageMatcher {
 
   private final List<PatchInstruction> steps = new ArrayList<>();
 
-  /** Matches each page of the new data, the first {@code length} bytes of {@code plain}, against the older version.
- * @param places for each of these pages, its page number on the newer disk */
+  /**
+   * Matches each page of the new data, the first {@code length} bytes of {@code plain}, against the
+   * older version.
+   *
+   * @param places for each of these pages, its page number on the newer disk
+   */
   PageMatcher(DeltaBaseIndex older, byte[] plain, int length, long[] places)
       throws FailureException {
     this.older = older;
@@ -57,12 +65,17 @@ final class PageMatcher {
     addSteps();
   }
 
-  /** Returns the patch instructions that, in order, rebuild the new data passed to the constructor. */
+  /**
+   * Returns the patch instructions that, in order, rebuild the new data passed to the constructor.
+   */
   List<PatchInstruction> steps() {
     return steps;
   }
 
-  /** Returns the number of an older version's page that has the same anchor as this new page, and so shares some of its bytes. Returns -1 if none was found. */
+  /**
+   * Returns the number of an older version's page that has the same anchor as this new page, and so
+   * shares some of its bytes. Returns -1 if none was found.
+   */
   long similar(int page) {
     return similar[page];
   }

@@ -15,8 +15,13 @@ import java.nio.ByteBuffer;
  * @param reuse whether a patch may copy any bytes of the older version, or only whole pages
  */
 public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal stop) {
-  /** Reconstructs the blocks of a patch window. Returns an array that belongs to {@code buffers}, with the blocks concatenated at its start.
- * @throws MessageFormatException if the window is malformed, exceeds a limit, or copies parts of pages although its {@link ReuseGranularity} allows only whole ones */
+  /**
+   * Reconstructs the blocks of a patch window. Returns an array that belongs to {@code buffers},
+   * with the blocks concatenated at its start.
+   *
+   * @throws MessageFormatException if the window is malformed, exceeds a limit, or copies parts of
+   *     pages although its {@link ReuseGranularity} allows only whole ones
+   */
   public byte[] apply(PatchWindow unit, PatchBuffers buffers)
       throws FailureException, MessageFormatException {
     ByteBuffer frame = ByteBuffer.wrap(unit.bytes());
@@ -44,7 +49,11 @@ public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal s
     return plain;
   }
 
-  /** Decompresses the bytes that the patch window does not copy from the older version. Uses one call instead of streaming, because a streaming zstd decoder allocates as much memory as the untrusted frame asks for. */
+  /**
+   * Decompresses the bytes that the patch window does not copy from the older version. Uses one
+   * call instead of streaming, because a streaming zstd decoder allocates as much memory as the
+   * untrusted frame asks for.
+   */
   @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps the whole patch window.
   private static byte[] decompress(
       ByteBuffer frame, PatchWindowHeader plan, byte[] dictionary, PatchBuffers buffers)

@@ -24,8 +24,12 @@ public final class PatchBuffers {
   /** Provides buffers for as long as it takes to encode or apply one patch window. */
   @FunctionalInterface
   public interface Lender {
-    /** Waits until a set of buffers is free, and runs {@code work} with it. The work must not block on network I/O, because other transfers wait for the buffers.
- * @throws FailureException if the work fails, or the wait for buffers is stopped */
+    /**
+     * Waits until a set of buffers is free, and runs {@code work} with it. The work must not block
+     * on network I/O, because other transfers wait for the buffers.
+     *
+     * @throws FailureException if the work fails, or the wait for buffers is stopped
+     */
     void lend(Work work) throws FailureException;
   }
 
@@ -40,7 +44,10 @@ public final class PatchBuffers {
     private byte[] bytes = {};
     private int used;
 
-    /** Returns the internal array, zeroed and at least {@code length} bytes long. This wipes the array that the previous call returned. */
+    /**
+     * Returns the internal array, zeroed and at least {@code length} bytes long. This wipes the
+     * array that the previous call returned.
+     */
     byte[] zeros(int length) {
       Arrays.fill(bytes, 0, used, (byte) 0);
       used = length;

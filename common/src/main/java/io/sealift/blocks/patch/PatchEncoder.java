@@ -163,7 +163,10 @@ public record PatchEncoder(
     return taken;
   }
 
-  /** Returns the numbers of the older version's pages that probably resemble a block's unmatched bytes. They go into the zstd dictionary with which those bytes are compressed. */
+  /**
+   * Returns the numbers of the older version's pages that probably resemble a block's unmatched
+   * bytes. They go into the zstd dictionary with which those bytes are compressed.
+   */
   private static Set<Long> near(
       PageMatcher matcher, List<PatchInstruction> steps, int start, long[] places)
       throws FailureException {

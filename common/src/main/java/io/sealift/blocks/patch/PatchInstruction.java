@@ -18,7 +18,10 @@ record PatchInstruction(int length, long from) {
     return from >= 0;
   }
 
-  /** Returns an instruction that produces only {@code bytes} bytes of this one's output, starting at {@code offset}. */
+  /**
+   * Returns an instruction that produces only {@code bytes} bytes of this one's output, starting at
+   * {@code offset}.
+   */
   PatchInstruction slice(int offset, int bytes) {
     return new PatchInstruction(bytes, isCopy() ? from + offset : from);
   }

@@ -32,7 +32,11 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
    */
   static final int PADDING = 4096;
 
-  /** The maximum number of bytes in a patch window that are not copied from the older version, unless one block is larger. It is small, because an interrupted window must be sent again in full. */
+  /**
+   * The maximum number of bytes in a patch window that are not copied from the older version,
+   * unless one block is larger. It is small, because an interrupted window must be sent again in
+   * full.
+   */
   private static final int NEW_BYTES = 2 << 20;
 
   /**

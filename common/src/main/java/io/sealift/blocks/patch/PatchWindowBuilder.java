@@ -14,7 +14,10 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Builds one patch window: collects the patch instructions block by block, and then compresses the bytes that the older version lacks. Confined to one thread. */
+/**
+ * Builds one patch window: collects the patch instructions block by block, and then compresses the
+ * bytes that the older version lacks. Confined to one thread.
+ */
 final class PatchWindowBuilder {
   /**
    * The zstd level for patches. Level 3 would be twice as fast, but its patches are 10 % larger.
@@ -28,7 +31,10 @@ final class PatchWindowBuilder {
    */
   private static final int FAST_LEVEL = 3;
 
-  /** The base-2 logarithm of zstd's maximum match distance. With 16 MiB, even the last byte being compressed can refer to the start of the dictionary. */
+  /**
+   * The base-2 logarithm of zstd's maximum match distance. With 16 MiB, even the last byte being
+   * compressed can refer to the start of the dictionary.
+   */
   private static final int WINDOW_LOG = 24;
 
   private static final int MAX_DICTIONARY_PAGES =

@@ -27,7 +27,11 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
   private static final int DIGIT_MASK = 0x7F;
   private static final int MORE = 0x80;
 
-  /** The most patch instructions that a window may have per page of output. Each instruction can make the receiver read a block of the older version, so a hostile sender could waste its time with many. An honest encoder stays within this limit. */
+  /**
+   * The most patch instructions that a window may have per page of output. Each instruction can
+   * make the receiver read a block of the older version, so a hostile sender could waste its time
+   * with many. An honest encoder stays within this limit.
+   */
   private static final int MAX_STEPS_PER_PAGE = 3;
 
   int newBytes() {

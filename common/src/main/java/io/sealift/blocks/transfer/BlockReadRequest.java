@@ -33,7 +33,10 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
    */
   public static final String PREFIX = "/v1/reads/";
 
-  /** The maximum total uncompressed size of the blocks in one request. A request for a single block may exceed it. */
+  /**
+   * The maximum total uncompressed size of the blocks in one request. A request for a single block
+   * may exceed it.
+   */
   public static final int MAX_BYTES = 4 << 20;
 
   private static final Pattern PATH =
@@ -59,7 +62,10 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
     return PREFIX + sessionId + "/" + number + "/" + segment;
   }
 
-  /** Returns the value of the {@code Authorization} header: an HMAC of this request, which proves that the client knows the session key. */
+  /**
+   * Returns the value of the {@code Authorization} header: an HMAC of this request, which proves
+   * that the client knows the session key.
+   */
   public String authorization(byte[] sessionKey) {
     return "Sealift-Read " + HexFormat.of().formatHex(derive(sessionKey, "proof"));
   }

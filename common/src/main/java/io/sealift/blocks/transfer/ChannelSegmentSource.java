@@ -37,8 +37,13 @@ public final class ChannelSegmentSource implements SegmentSource {
     void transferred(int bytes) throws FailureException;
   }
 
-  /** Creates the source, and waits for the sender's first message, which lists the segment's non-zero blocks and their hashes.
- * @throws FailureException with {@code DIGEST_MISMATCH} if the block list is malformed, {@code TRANSFER_CORRUPT} if it was altered, or the connection's code if that fails */
+  /**
+   * Creates the source, and waits for the sender's first message, which lists the segment's
+   * non-zero blocks and their hashes.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the block list is malformed, {@code
+   *     TRANSFER_CORRUPT} if it was altered, or the connection's code if that fails
+   */
   public ChannelSegmentSource(
       SealedChannel channel, SnapshotGeometry geometry, int segment, Meter meter)
       throws FailureException {
@@ -106,14 +111,21 @@ public final class ChannelSegmentSource implements SegmentSource {
         : Optional.of(PatchWindow.decode(geometry, hashes.blocks().segment(), next.bytes()));
   }
 
-  /** Sends {@code DONE}, which tells the sender that all blocks have arrived.
- * @param message the short payload of that message
- * @throws FailureException if the connection breaks or times out */
+  /**
+   * Sends {@code DONE}, which tells the sender that all blocks have arrived.
+   *
+   * @param message the short payload of that message
+   * @throws FailureException if the connection breaks or times out
+   */
   public void done(byte[] message) throws FailureException {
     channel.send(Kind.DONE, message);
   }
 
-  /** Returns the block hashes that the sender has announced. Received blocks are checked against these hashes. The hashes themselves are untrusted until the caller has verified them against the disk's digest. */
+  /**
+   * Returns the block hashes that the sender has announced. Received blocks are checked against
+   * these hashes. The hashes themselves are untrusted until the caller has verified them against
+   * the disk's digest.
+   */
   public BlockHashes hashes() {
     return hashes;
   }

@@ -19,7 +19,10 @@ public final class LinkSpeedEstimator {
   /** The minimum duration of a valid speed measurement. Shorter ones mostly reflect CPU load. */
   private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** How long the result "this link is fast" stays valid. The result "slow" never expires, because measuring again would send whole blocks over the slow link instead of a patch. */
+  /**
+   * How long the result "this link is fast" stays valid. The result "slow" never expires, because
+   * measuring again would send whole blocks over the slow link instead of a patch.
+   */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private record Measured(boolean isSlow, long atNanos) {}

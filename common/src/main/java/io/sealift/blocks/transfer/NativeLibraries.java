@@ -3,7 +3,10 @@ package io.sealift.blocks.transfer;
 import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.security.cipher.AeadEngine;
 
-/** Preloads the native libraries that encrypt and compress blocks. Loading needs a writable disk, because each library is first unpacked into a temporary file. */
+/**
+ * Preloads the native libraries that encrypt and compress blocks. Loading needs a writable disk,
+ * because each library is first unpacked into a temporary file.
+ */
 public final class NativeLibraries {
   private NativeLibraries() {}
 

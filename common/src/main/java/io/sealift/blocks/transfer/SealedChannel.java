@@ -28,7 +28,10 @@ import java.util.function.LongConsumer;
 public final class SealedChannel implements AutoCloseable {
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /** The default size limit of a received message. It fits the block hashes of the largest segment; requests and refusals are shorter. Blocks and patch windows have their own limits. */
+  /**
+   * The default size limit of a received message. It fits the block hashes of the largest segment;
+   * requests and refusals are shorter. Blocks and patch windows have their own limits.
+   */
   private static final int MAX_MESSAGE_BYTES = BlockHashes.MAX_BYTES;
 
   /**
@@ -45,8 +48,13 @@ public final class SealedChannel implements AutoCloseable {
    * is broken or silent.
    */
   public interface ByteTransport {
-    /** Sends the bytes from index 0 to the buffer's position; do not flip it first. Sending can continue in the background, so the buffer must stay unchanged until the next {@code write} has returned.
- * @throws FailureException if the connection breaks or times out */
+    /**
+     * Sends the bytes from index 0 to the buffer's position; do not flip it first. Sending can
+     * continue in the background, so the buffer must stay unchanged until the next {@code write}
+     * has returned.
+     *
+     * @throws FailureException if the connection breaks or times out
+     */
     void write(ByteBuffer frame) throws FailureException;
 
     /**
@@ -103,8 +111,11 @@ public final class SealedChannel implements AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
   record Message(Kind kind, byte[] bytes) {}
 
-  /** Describes a received message that is still encrypted, in the buffer {@link #arrived}.
- * @param nanos how long its body took to arrive, for measuring the link's speed */
+  /**
+   * Describes a received message that is still encrypted, in the buffer {@link #arrived}.
+   *
+   * @param nanos how long its body took to arrive, for measuring the link's speed
+   */
   private record Frame(Kind kind, int length, long nanos) {}
 
   private final ByteTransport wire;
@@ -199,7 +210,10 @@ public final class SealedChannel implements AutoCloseable {
     return receive(MAX_MESSAGE_BYTES);
   }
 
-  /** Receives and decrypts the next message, skipping keep-alives and progress reports. Its size limit is the larger of {@code maxBytes} and {@link #MAX_MESSAGE_BYTES}. */
+  /**
+   * Receives and decrypts the next message, skipping keep-alives and progress reports. Its size
+   * limit is the larger of {@code maxBytes} and {@link #MAX_MESSAGE_BYTES}.
+   */
   Message receive(int maxBytes) throws FailureException {
     Frame frame = next(maxBytes);
     return new Message(frame.kind(), open(frame));
@@ -224,9 +238,12 @@ public final class SealedChannel implements AutoCloseable {
     }
   }
 
-  /** Receives the next message as block number {@code block}, and passes it to {@code arrivals}.
- * @param length the block's uncompressed size, which the message must not exceed
- * @return the message's size and transfer time, for measuring the link's speed */
+  /**
+   * Receives the next message as block number {@code block}, and passes it to {@code arrivals}.
+   *
+   * @param length the block's uncompressed size, which the message must not exceed
+   * @return the message's size and transfer time, for measuring the link's speed
+   */
   LinkSpeedEstimator.Sample receiveBlock(
       int block, int length, SegmentSource.BlockConsumer arrivals) throws FailureException {
     Frame frame = next(length);
@@ -265,7 +282,10 @@ public final class SealedChannel implements AutoCloseable {
     return frame;
   }
 
-  /** Throws if this side has waited longer than {@code maxWork}. Otherwise the peer could keep it waiting forever, by sending keep-alives or a trickle of bytes. */
+  /**
+   * Throws if this side has waited longer than {@code maxWork}. Otherwise the peer could keep it
+   * waiting forever, by sending keep-alives or a trickle of bytes.
+   */
   private void requireProgress() throws FailureException {
     if (System.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
       throw new FailureException(

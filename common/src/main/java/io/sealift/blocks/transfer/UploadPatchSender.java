@@ -32,7 +32,8 @@ public final class UploadPatchSender implements AutoCloseable {
   private Optional<DeltaBaseIndex> older = Optional.empty();
 
   /**
-   * @param indexBytes the memory limit for the index that finds matching data in the receiver's older version
+   * @param indexBytes the memory limit for the index that finds matching data in the receiver's
+   *     older version
    */
   public UploadPatchSender(
       FingerprintExchange survey,

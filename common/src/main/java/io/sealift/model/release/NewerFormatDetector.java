@@ -24,9 +24,9 @@ public final class NewerFormatDetector {
 
   /**
    * Throws if the text's prefix shows a newer format version than {@code known}. Meant for
-   * constructors that cannot throw a checked exception. 
- * @param known the prefix of format version 1, such as {@code sl1-}
+   * constructors that cannot throw a checked exception.
    *
+   * @param known the prefix of format version 1, such as {@code sl1-}
    * @throws IllegalArgumentException with a {@link NewerReleaseException} as its cause
    */
   public static void refuse(String text, String known) {

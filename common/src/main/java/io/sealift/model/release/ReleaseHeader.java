@@ -23,7 +23,10 @@ public final class ReleaseHeader {
     return all;
   }
 
-  /** Parses the value of a peer's release header. Returns the release if it is newer than this program's, and empty if it is not, or the value is missing or malformed. */
+  /**
+   * Parses the value of a peer's release header. Returns the release if it is newer than this
+   * program's, and empty if it is not, or the value is missing or malformed.
+   */
   public static Optional<ReleaseNumber> newer(@Nullable String value) {
     return Optional.ofNullable(value)
         .flatMap(ReleaseNumber::parse)
@@ -31,9 +34,11 @@ public final class ReleaseHeader {
   }
 
   /**
-   * Returns a hint to upgrade the server, for appending to an error message. Empty unless the client runs a newer release. 
- * @param server the server's name in the hint, such as {@code the head office} 
- * @param value the release header of the client's request
+   * Returns a hint to upgrade the server, for appending to an error message. Empty unless the
+   * client runs a newer release.
+   *
+   * @param server the server's name in the hint, such as {@code the head office}
+   * @param value the release header of the client's request
    */
   public static Optional<String> advice(String server, @Nullable String value) {
     return newer(value)

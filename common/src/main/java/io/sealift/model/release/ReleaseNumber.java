@@ -27,7 +27,8 @@ public record ReleaseNumber(@JsonValue String text) {
   }
 
   /**
-   * Whether this release is newer by major, minor and patch number. A suffix such as {@code -rc1} is ignored, because a release candidate has the same data formats as its final release.
+   * Whether this release is newer by major, minor and patch number. A suffix such as {@code -rc1}
+   * is ignored, because a release candidate has the same data formats as its final release.
    */
   public boolean isNewerThan(ReleaseNumber other) {
     return Arrays.compare(numbers(), other.numbers()) > 0;

@@ -34,7 +34,8 @@ public record DialRoute(
 
   /**
    * Returns one route for each address. If there are both IPv4 and IPv6 addresses, the first two
-   * routes use different families, so that a network on which one IP version is broken costs only one failed attempt.
+   * routes use different families, so that a network on which one IP version is broken costs only
+   * one failed attempt.
    */
   List<DialRoute> at(InetAddress... addresses) {
     List<InetAddress> order = new ArrayList<>(List.of(addresses));

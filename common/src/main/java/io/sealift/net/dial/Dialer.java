@@ -102,7 +102,10 @@ public record Dialer(List<DialRoute> ways) {
     return ways.get(0).endpoint();
   }
 
-  /** Returns the route on which this process last connected to this server, or empty if it never has. */
+  /**
+   * Returns the route on which this process last connected to this server, or empty if it never
+   * has.
+   */
   public Optional<DialRoute> lastRoute() {
     return Optional.ofNullable(WINNERS.get(this));
   }
@@ -118,10 +121,10 @@ public record Dialer(List<DialRoute> ways) {
   }
 
   /**
-   * Connects without TLS, and can be cancelled. 
- * @param reach the TCP connect timeout for each address 
- * @param wanted polled while connecting; throws to cancel
+   * Connects without TLS, and can be cancelled.
    *
+   * @param reach the TCP connect timeout for each address
+   * @param wanted polled while connecting; throws to cancel
    * @throws IOException if the name does not resolve, or no address connects in time
    * @throws E if {@code wanted} cancels the attempt
    */
@@ -145,11 +148,11 @@ public record Dialer(List<DialRoute> ways) {
   }
 
   /**
-   * Connects with TLS, and can be cancelled. 
- * @param reach the TCP connect timeout for each address 
- * @param timeout the timeout for each read 
- * @param wanted polled while connecting; throws to cancel
+   * Connects with TLS, and can be cancelled.
    *
+   * @param reach the TCP connect timeout for each address
+   * @param timeout the timeout for each read
+   * @param wanted polled while connecting; throws to cancel
    * @throws IOException if no address connects and completes the handshake in time
    * @throws E if {@code wanted} cancels the attempt
    */

@@ -181,7 +181,9 @@ final class HappyEyeballs {
   }
 
   /**
-   * Chooses the error to report when all routes have failed: that of the proxy route to the server's first endpoint. If there is no such route, or the last successful connection was direct, it is the error of the first route.
+   * Chooses the error to report when all routes have failed: that of the proxy route to the
+   * server's first endpoint. If there is no such route, or the last successful connection was
+   * direct, it is the error of the first route.
    */
   private IOException failure() {
     boolean wasDirect = last.filter(way -> way.proxy().isEmpty()).isPresent();

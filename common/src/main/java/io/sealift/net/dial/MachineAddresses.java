@@ -27,7 +27,8 @@ public final class MachineAddresses {
   private MachineAddresses() {}
 
   /**
-   * Returns this machine's IP addresses as URL hosts, such as {@code 192.0.2.7} or {@code [2001:db8::7]}, ordered by interface index. Empty if the system cannot list them.
+   * Returns this machine's IP addresses as URL hosts, such as {@code 192.0.2.7} or {@code
+   * [2001:db8::7]}, ordered by interface index. Empty if the system cannot list them.
    */
   public static List<String> list() {
     List<String> hosts = new ArrayList<>();

@@ -33,7 +33,9 @@ public record NetworkPathFault(Cause cause, String finding) {
   }
 
   /**
-   * Whether the fault would look like a server outage to an ordinary client, although its cause is in the network: another machine answers, only the other IP version works, or large packets are lost.
+   * Whether the fault would look like a server outage to an ordinary client, although its cause is
+   * in the network: another machine answers, only the other IP version works, or large packets are
+   * lost.
    */
   public boolean isHidden() {
     return cause == Cause.OTHER_MACHINE

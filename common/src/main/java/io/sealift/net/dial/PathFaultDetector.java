@@ -46,7 +46,8 @@ public final class PathFaultDetector {
   }
 
   /**
-   * Probes the network path to the server after a request has failed with {@code failure}. Throws a more helpful exception if the path is at fault, and otherwise returns.
+   * Probes the network path to the server after a request has failed with {@code failure}. Throws a
+   * more helpful exception if the path is at fault, and otherwise returns.
    *
    * @throws IOException if a fault is found; it is an {@code SSLException} if {@code failure} is an
    *     {@code SSLException}

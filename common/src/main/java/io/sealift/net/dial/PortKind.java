@@ -32,7 +32,8 @@ public enum PortKind {
   private static final int MAX_SHOWN = 40;
 
   /**
-   * Matches the start of an HTML page, or the last line of a {@link #probeResponse}. A probe stops reading at a match, because the server might never close the connection.
+   * Matches the start of an HTML page, or the last line of a {@link #probeResponse}. A probe stops
+   * reading at a match, because the server might never close the connection.
    */
   private static final Pattern END = Pattern.compile("(?i)<html|<!doctype|\\nSealift \\w+\\n");
 

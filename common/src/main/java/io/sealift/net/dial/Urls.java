@@ -30,7 +30,10 @@ public final class Urls {
     }
   }
 
-  /** Returns the HTTP {@code Host} header for the URL: its host, plus its port unless that is the scheme's default. */
+  /**
+   * Returns the HTTP {@code Host} header for the URL: its host, plus its port unless that is the
+   * scheme's default.
+   */
   public static String hostHeader(URI url) {
     return port(url) == standardPort(url) ? url.getHost() : url.getHost() + ":" + url.getPort();
   }
@@ -54,7 +57,10 @@ public final class Urls {
     return decoded.contains(":") ? decoded : decoded + ":";
   }
 
-  /** Returns the header value for Basic authentication (RFC 7617): {@code Basic} and the base64 of {@code credentials}, which are {@code USER:PASSWORD}. */
+  /**
+   * Returns the header value for Basic authentication (RFC 7617): {@code Basic} and the base64 of
+   * {@code credentials}, which are {@code USER:PASSWORD}.
+   */
   public static String basic(String credentials) {
     return "Basic "
         + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));

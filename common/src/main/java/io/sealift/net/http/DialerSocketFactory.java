@@ -64,7 +64,10 @@ final class DialerSocketFactory extends SocketFactory {
     this.dial = dial;
   }
 
-  /** Returns a builder for an OkHttp client that reuses a pooled connection to the target, or calls {@code dial} to open a new one. */
+  /**
+   * Returns a builder for an OkHttp client that reuses a pooled connection to the target, or calls
+   * {@code dial} to open a new one.
+   */
   static OkHttpClient.Builder client(HttpTarget target, Blocking<DialedConnection> dial) {
     return SHARED
         .newBuilder()

@@ -43,8 +43,10 @@ public record HttpTarget(
   }
 
   /**
-   * Returns a copy of this target that trusts only what {@code stricter} trusts, typically one pinned certificate. The copy reuses this target's pooled connections, which saves a TLS handshake. The caller must have verified those connections' certificates, and must not
-   * use this target again.
+   * Returns a copy of this target that trusts only what {@code stricter} trusts, typically one
+   * pinned certificate. The copy reuses this target's pooled connections, which saves a TLS
+   * handshake. The caller must have verified those connections' certificates, and must not use this
+   * target again.
    */
   public HttpTarget pinnedTo(SSLSocketFactory stricter) {
     return new HttpTarget(dialer, Optional.of(stricter), forwarder, poolKey);

@@ -13,8 +13,9 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 
 /**
- * Presents an open connection to OkHttp as a new socket, and tracks its reads to detect stale connections and to limit the size of headers and chunk framing.
- * One request uses it at a time, but any thread may close it.
+ * Presents an open connection to OkHttp as a new socket, and tracks its reads to detect stale
+ * connections and to limit the size of headers and chunk framing. One request uses it at a time,
+ * but any thread may close it.
  */
 final class OkHttpSocketAdapter extends Socket {
   /**
@@ -41,7 +42,8 @@ final class OkHttpSocketAdapter extends Socket {
   }
 
   /**
-   * Resets the count of bytes received since the last read of body data. The count is limited, so that a server cannot send endless headers or chunk framing. Call it for each read of the body.
+   * Resets the count of bytes received since the last read of body data. The count is limited, so
+   * that a server cannot send endless headers or chunk framing. Call it for each read of the body.
    */
   void resetFramingLimit() {
     framingBytes = 0;
@@ -59,7 +61,10 @@ final class OkHttpSocketAdapter extends Socket {
     return !isClosed() && dialed.socket().getInputStream().available() > 0;
   }
 
-  /** Returns the exception to report for a failed read. Network errors are kept. Errors of OkHttp's parser get a fixed message, because theirs quote the server's untrusted text. */
+  /**
+   * Returns the exception to report for a failed read. Network errors are kept. Errors of OkHttp's
+   * parser get a fixed message, because theirs quote the server's untrusted text.
+   */
   IOException explain(Exception failure) {
     if (hasEnded) {
       return hasResponse ? new EOFException("its answer ended early") : new NoResponseException();

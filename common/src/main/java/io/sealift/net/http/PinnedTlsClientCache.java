@@ -26,8 +26,9 @@ public final class PinnedTlsClientCache {
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CLIENTS).build();
 
   /**
-   * Creates an empty cache. 
- * @param own supplies this process's TLS client certificate; omit it to connect without one
+   * Creates an empty cache.
+   *
+   * @param own supplies this process's TLS client certificate; omit it to connect without one
    */
   public PinnedTlsClientCache(KeyManager... own) {
     this.own = own.clone();

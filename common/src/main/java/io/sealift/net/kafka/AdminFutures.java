@@ -32,7 +32,10 @@ public final class AdminFutures {
     }
   }
 
-  /** Converts a broker's or topic's configuration to a map from name to value, without the entries whose value is null. */
+  /**
+   * Converts a broker's or topic's configuration to a map from name to value, without the entries
+   * whose value is null.
+   */
   static Map<String, String> settings(Config config) {
     return config.entries().stream()
         .filter(entry -> entry.value() != null)

@@ -10,8 +10,12 @@ import org.apache.kafka.common.TopicPartition;
 public abstract class AgeAwareRecordHandler implements RecordHandler {
   private final RecordAgeEstimator age;
 
-  /** Creates the handler. 
- * @param clock this machine's wall clock, used to compute the age of records that were written before the reader started */
+  /**
+   * Creates the handler.
+   *
+   * @param clock this machine's wall clock, used to compute the age of records that were written
+   *     before the reader started
+   */
   protected AgeAwareRecordHandler(InstantSource clock) {
     this.age = new RecordAgeEstimator(clock);
   }

@@ -22,7 +22,8 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
    * Listens to the agents of all regions.
    *
    * @param steady a monotonic clock, for the registration times that are stored in {@code agents}
-   * @param clock this machine's wall clock, for the age of records written before the reader started
+   * @param clock this machine's wall clock, for the age of records written before the reader
+   *     started
    */
   public AgentRegistrationListener(
       AgentRegistry agents, InstantSource steady, InstantSource clock) {
@@ -32,7 +33,8 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
   }
 
   /**
-   * Adds an observer that receives every agent message with the estimated time of its sending, and returns this listener. Must be called before the first record.
+   * Adds an observer that receives every agent message with the estimated time of its sending, and
+   * returns this listener. Must be called before the first record.
    */
   public AgentRegistrationListener observedBy(BiConsumer<AgentMessage, Instant> other) {
     observer = observer.andThen(other);

@@ -92,7 +92,8 @@ public final class BrokerDiskMonitor implements AutoCloseable {
   }
 
   /**
-   * Returns a message about the broker with the least free disk space, if that is below the reserve. Empty if all brokers have enough, or none has answered yet.
+   * Returns a message about the broker with the least free disk space, if that is below the
+   * reserve. Empty if all brokers have enough, or none has answered yet.
    */
   public Optional<String> shortage() {
     return freeBytes.entrySet().stream()

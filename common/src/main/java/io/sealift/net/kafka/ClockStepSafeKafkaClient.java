@@ -32,7 +32,10 @@ public final class ClockStepSafeKafkaClient<C> {
     wall.addListener(alarm);
   }
 
-  /** Creates a Kafka producer now, unlike {@link #lazyProducer}. The properties must not have a transactional id. */
+  /**
+   * Creates a Kafka producer now, unlike {@link #lazyProducer}. The properties must not have a
+   * transactional id.
+   */
   public static <V extends @Nullable Object>
       ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer(Map<String, Object> properties) {
     ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer = lazyProducer(properties);

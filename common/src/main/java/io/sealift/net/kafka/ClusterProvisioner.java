@@ -118,7 +118,8 @@ public record ClusterProvisioner(KafkaSettings kafka) {
 
   /**
    * Deletes the topics and share groups of removed regions, and the access rules that only these
-   * regions needed. Call it only after all running coordinators have dropped these regions, or they will create the topics again.
+   * regions needed. Call it only after all running coordinators have dropped these regions, or they
+   * will create the topics again.
    *
    * @throws IOException if Kafka refuses or does not answer
    */

@@ -5,7 +5,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.WakeupException;
 
 /**
- * Aborts a Kafka consumer's poll when the {@link ClockStepDetector} sees the wall clock jump backward. Kafka measures timeouts with that clock, so after a jump of an hour the poll would block for an hour. Each consumer needs a separate guard.
+ * Aborts a Kafka consumer's poll when the {@link ClockStepDetector} sees the wall clock jump
+ * backward. Kafka measures timeouts with that clock, so after a jump of an hour the poll would
+ * block for an hour. Each consumer needs a separate guard.
  */
 public final class ConsumerClockStepGuard implements AutoCloseable {
   private final ClockStepDetector wall;

@@ -44,7 +44,8 @@ public final class KafkaPathProbe {
   }
 
   /**
-   * Probes the network path to Kafka. Returns an error message only for a fault that would otherwise look like a broker outage, such as the loss of large packets.
+   * Probes the network path to Kafka. Returns an error message only for a fault that would
+   * otherwise look like a broker outage, such as the loss of large packets.
    */
   public static Optional<String> hiddenFault(KafkaSettings kafka) {
     try {

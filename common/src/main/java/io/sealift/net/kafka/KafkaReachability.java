@@ -47,7 +47,8 @@ public final class KafkaReachability {
   }
 
   /**
-   * Whether an earlier connection to these bootstrap servers found that the first IP address of a broker's host name is unreachable, while another one works. Sends nothing.
+   * Whether an earlier connection to these bootstrap servers found that the first IP address of a
+   * broker's host name is unreachable, while another one works. Sends nothing.
    */
   static boolean hasDeadAddress(String servers) {
     return WITH_DEAD_ADDRESS.contains(servers);

@@ -38,7 +38,10 @@ public final class KafkaSettings {
    */
   public static final int MAX_RECORD_BYTES = 8 << 20;
 
-  /** The configuration keys that are passed on to Kafka's clients without their prefix, such as {@code kafka.client.security.protocol}. */
+  /**
+   * The configuration keys that are passed on to Kafka's clients without their prefix, such as
+   * {@code kafka.client.security.protocol}.
+   */
   public static final PassThroughKeys CLIENT_KEYS =
       new PassThroughKeys("kafka.client.", KafkaSettings::problem);
 
@@ -336,7 +339,10 @@ public final class KafkaSettings {
     return properties;
   }
 
-  /** Returns the properties of a consumer in a Kafka share group. The caller must acknowledge each record explicitly. */
+  /**
+   * Returns the properties of a consumer in a Kafka share group. The caller must acknowledge each
+   * record explicitly.
+   */
   public Map<String, Object> shareConsumer(String group) {
     Map<String, Object> properties = consumer(group);
     properties.keySet().removeAll(NOT_FOR_SHARE_GROUPS);

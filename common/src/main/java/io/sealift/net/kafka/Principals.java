@@ -10,7 +10,10 @@ import java.util.TreeSet;
 
 /** The names of the roles in Kafka. A role's name is the common name of its client certificate. */
 public final class Principals {
-  /** The value for the brokers' setting {@code ssl.principal.mapping.rules}. It makes the common name (CN) of a client's certificate its Kafka principal. */
+  /**
+   * The value for the brokers' setting {@code ssl.principal.mapping.rules}. It makes the common
+   * name (CN) of a client's certificate its Kafka principal.
+   */
   public static final String MAPPING_RULE = "RULE:^.*CN=([^,]+).*$/$1/";
 
   public static final String COORDINATOR = "coordinator";
@@ -50,7 +53,8 @@ public final class Principals {
   }
 
   /**
-   * Maps each region to the initial Kafka principal of its agents, {@code agent-REGION}. That is wrong for a region that was removed and added again; see {@link #agent(RegionId, int)}.
+   * Maps each region to the initial Kafka principal of its agents, {@code agent-REGION}. That is
+   * wrong for a region that was removed and added again; see {@link #agent(RegionId, int)}.
    */
   public static Map<RegionId, String> agents(Collection<RegionId> regions) {
     Map<RegionId, String> users = new TreeMap<>();
@@ -59,7 +63,8 @@ public final class Principals {
   }
 
   /**
-   * Whether the Kafka principal belongs to this region's agents, now or earlier: {@code agent-REGION}, or {@code agent-REGION.N} for a region that was added again.
+   * Whether the Kafka principal belongs to this region's agents, now or earlier: {@code
+   * agent-REGION}, or {@code agent-REGION.N} for a region that was added again.
    */
   public static boolean isAgent(String principal, RegionId region) {
     return principal.matches(agent(region) + "(\\.\\d+)?");
@@ -74,7 +79,9 @@ public final class Principals {
   }
 
   /**
-   * Whether the principal belongs to a Sealift access key. Only the exact form {@code producer-ak-ID} matches, so that Sealift never revokes the ACLs of other applications on a shared Kafka.
+   * Whether the principal belongs to a Sealift access key. Only the exact form {@code
+   * producer-ak-ID} matches, so that Sealift never revokes the ACLs of other applications on a
+   * shared Kafka.
    */
   public static boolean isOfAccessKey(String principal) {
     return principal.matches(producer("ak-[a-z0-9]{20}"));
@@ -88,7 +95,9 @@ public final class Principals {
   }
 
   /**
-   * Returns the host names for a role's certificate: {@code ownHost}, plus {@link #ANY_AGENT_HOST} for agents, or {@code localhost} for coordinators and brokers. No other role gets {@code localhost}, because it could use that name to impersonate the API.
+   * Returns the host names for a role's certificate: {@code ownHost}, plus {@link #ANY_AGENT_HOST}
+   * for agents, or {@code localhost} for coordinators and brokers. No other role gets {@code
+   * localhost}, because it could use that name to impersonate the API.
    */
   public static Set<String> hosts(String principal, String ownHost) {
     Set<String> hosts = new TreeSet<>(List.of(ownHost));

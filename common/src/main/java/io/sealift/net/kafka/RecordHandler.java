@@ -29,7 +29,9 @@ public interface RecordHandler {
   default void readingFrom(Map<TopicPartition, Long> ends) {}
 
   /**
-   * Called when the topic was truncated, or deleted and created again, so that the handler might have missed records. The reader then restarts at the topic's beginning, unless this method stops it by throwing an {@link IllegalStateException}.
+   * Called when the topic was truncated, or deleted and created again, so that the handler might
+   * have missed records. The reader then restarts at the topic's beginning, unless this method
+   * stops it by throwing an {@link IllegalStateException}.
    */
   default void recordsLost(String topic) {}
 
@@ -43,7 +45,10 @@ public interface RecordHandler {
   /** Called once, when all records from before the reader's start are handled. */
   default void caughtUp() {}
 
-  /** Called periodically, whenever the reader has confirmed with Kafka that it has reached the topic's end offsets. Only the journal's reader calls it. */
+  /**
+   * Called periodically, whenever the reader has confirmed with Kafka that it has reached the
+   * topic's end offsets. Only the journal's reader calls it.
+   */
   default void reachedEnd() {}
 
   /**

@@ -35,13 +35,17 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * Creates the rate limit for the Kafka records that a region sends; use it with {@link #admits}. It allows 2,000 records a second, twice the rate of a region with 1,000 busy agents.
+   * Creates the rate limit for the Kafka records that a region sends; use it with {@link #admits}.
+   * It allows 2,000 records a second, twice the rate of a region with 1,000 busy agents.
    */
   public static SiteTokenBucket ofRecords() {
     return new SiteTokenBucket("records", 10_000, 2_000);
   }
 
-  /** Creates the rate limit for invalid Kafka records from a site, because each causes a dead letter and a log line: a burst of 100, and then one a minute. */
+  /**
+   * Creates the rate limit for invalid Kafka records from a site, because each causes a dead letter
+   * and a log line: a burst of 100, and then one a minute.
+   */
   public static SiteTokenBucket ofFaults() {
     return new SiteTokenBucket("bad records", 100, 1.0 / 60);
   }
@@ -55,7 +59,8 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * Creates the rate limit for sending the head office's backups to one site: a burst of 16 MiB, and then 104 MB a month.
+   * Creates the rate limit for sending the head office's backups to one site: a burst of 16 MiB,
+   * and then 104 MB a month.
    */
   public static SiteTokenBucket ofBackups() {
     return new SiteTokenBucket("backups", 16 << 20, 40);

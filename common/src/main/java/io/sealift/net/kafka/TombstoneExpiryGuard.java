@@ -39,7 +39,8 @@ final class TombstoneExpiryGuard {
   private @Nullable EndOffsets open;
 
   /**
-   * True until the reader first reaches the end of the topic. Until then it reads old records, so a large gap between their timestamps does not mean that it has lagged.
+   * True until the reader first reaches the end of the topic. Until then it reads old records, so a
+   * large gap between their timestamps does not mean that it has lagged.
    */
   private boolean isStarting = true;
 
@@ -56,7 +57,9 @@ final class TombstoneExpiryGuard {
   }
 
   /**
-   * Returns whether the reader has lagged so long (12 hours) that Kafka might have removed tombstones that it has not read. If so, the reader must discard {@code fetched}, and read the topic from the start.
+   * Returns whether the reader has lagged so long (12 hours) that Kafka might have removed
+   * tombstones that it has not read. If so, the reader must discard {@code fetched}, and read the
+   * topic from the start.
    */
   boolean wasTooLong(Iterable<? extends ConsumerRecord<?, ?>> fetched) {
     Instant before = newestRecord.isAfter(atEnd.wall()) ? newestRecord : atEnd.wall();
@@ -80,7 +83,9 @@ final class TombstoneExpiryGuard {
   }
 
   /**
-   * Returns whether the reader has just caught up with the topic. Fetches the end offsets from {@code ends} every ten minutes, and returns true once when they are reached. An empty poll would not prove this, because a broker that does not respond gives the same result.
+   * Returns whether the reader has just caught up with the topic. Fetches the end offsets from
+   * {@code ends} every ten minutes, and returns true once when they are reached. An empty poll
+   * would not prove this, because a broker that does not respond gives the same result.
    */
   boolean reachedEnd(
       Supplier<Map<TopicPartition, Long>> ends, Predicate<Map<TopicPartition, Long>> hasReached) {

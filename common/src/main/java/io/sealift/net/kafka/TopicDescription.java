@@ -176,7 +176,8 @@ record TopicDescription(String name, Map<String, String> config) {
   }
 
   /**
-   * Returns an error message if this topic needs a single partition to keep its records in order, but has more.
+   * Returns an error message if this topic needs a single partition to keep its records in order,
+   * but has more.
    */
   static Optional<String> partitionProblem(String topic, int partitions) {
     return SINGLE_PARTITION.contains(topic) && partitions != 1

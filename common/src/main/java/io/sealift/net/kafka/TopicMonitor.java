@@ -41,7 +41,9 @@ public final class TopicMonitor implements AutoCloseable {
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
 
   /**
-   * The time between probes of the network path while Kafka responds, as a multiple of {@link #PATH_INTERVAL}: five minutes. Probes are needed even then, because a path can pass small requests but lose large packets.
+   * The time between probes of the network path while Kafka responds, as a multiple of {@link
+   * #PATH_INTERVAL}: five minutes. Probes are needed even then, because a path can pass small
+   * requests but lose large packets.
    */
   private static final int GOOD_PATH_INTERVALS = 20;
 

@@ -111,7 +111,8 @@ public final class TopicProvisioner {
 
   /**
    * Initializes each region's share group at offset 0, so that its first agent gets work without
-   * waiting for a second heartbeat. Call this only for newly created task topics: on an older one, it would redeliver all tasks.
+   * waiting for a second heartbeat. Call this only for newly created task topics: on an older one,
+   * it would redeliver all tasks.
    */
   private static void setStartOffsets(Admin admin, List<RegionId> regions)
       throws InterruptedException {

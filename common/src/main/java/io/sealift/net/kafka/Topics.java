@@ -72,7 +72,9 @@ public final class Topics {
   }
 
   /**
-   * Returns the names of the consumer groups that an account is allowed to use: {@code sealift.accounts.ACCOUNT.1} to {@code .5}. Free names would let it exhaust a broker's memory, where each group stays for days.
+   * Returns the names of the consumer groups that an account is allowed to use: {@code
+   * sealift.accounts.ACCOUNT.1} to {@code .5}. Free names would let it exhaust a broker's memory,
+   * where each group stays for days.
    */
   public static List<String> accountGroups(AccountId account) {
     return Stream.of(1, 2, 3, 4, 5)

@@ -6,7 +6,10 @@ import java.util.Iterator;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
-/** Reads and writes the W3C {@code traceparent} header of Kafka records. Its format is the same as in HTTP. */
+/**
+ * Reads and writes the W3C {@code traceparent} header of Kafka records. Its format is the same as
+ * in HTTP.
+ */
 public final class TraceHeader {
   private TraceHeader() {}
 

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class WriteQuotas {
   private static final String BYTES_PER_SECOND = "producer_byte_rate";
 
-  /** The write quota of {@link Principals#PRODUCER}, the Kafka user that all accounts share, in bytes per second. It allows about 1,000 copy requests a second. */
+  /**
+   * The write quota of {@link Principals#PRODUCER}, the Kafka user that all accounts share, in
+   * bytes per second. It allows about 1,000 copy requests a second.
+   */
   private static final double PRODUCER = 1 << 20;
 
   /**

@@ -86,7 +86,8 @@ public final class ConnectionGuard {
   private static final int IPV6_NETWORK_BYTES = 8;
 
   /**
-   * The time limit for working on one request, as a multiple of the idle timeout. After that, the request counts as hung, and its connection is closed.
+   * The time limit for working on one request, as a multiple of the idle timeout. After that, the
+   * request counts as hung, and its connection is closed.
    */
   private static final int WORK_IDLE_TIMES = 4;
 
@@ -95,10 +96,11 @@ public final class ConnectionGuard {
       AttributeKey.valueOf(GuardedConnection.class.getName());
 
   /**
-   * The connection limits that all HTTP servers of a process share. 
- * @param connections the maximum number of open connections 
- * @param head the timeout for the headers of a new connection's first request 
- * @param idle the idle timeout, which is also the timeout for receiving a request's body
+   * The connection limits that all HTTP servers of a process share.
+   *
+   * @param connections the maximum number of open connections
+   * @param head the timeout for the headers of a new connection's first request
+   * @param idle the idle timeout, which is also the timeout for receiving a request's body
    */
   public record Limits(int connections, Duration head, Duration idle) {}
 
@@ -201,7 +203,8 @@ public final class ConnectionGuard {
   }
 
   /**
-   * Returns a score for each client address; the highest score loses a connection. It is the client's number of connections, minus {@link #KNOWN_PLACES} if it has authenticated before.
+   * Returns a score for each client address; the highest score loses a connection. It is the
+   * client's number of connections, minus {@link #KNOWN_PLACES} if it has authenticated before.
    */
   private Map<String, Integer> demands(Collection<GuardedConnection> rivals) {
     Map<String, Integer> counts = new HashMap<>();
@@ -256,7 +259,8 @@ public final class ConnectionGuard {
     }
 
     /**
-     * Starts the timeout for the first request's headers, and installs the limit on pipelined requests, once Netty has registered the connection.
+     * Starts the timeout for the first request's headers, and installs the limit on pipelined
+     * requests, once Netty has registered the connection.
      */
     private final class Start extends ChannelInitializer<Channel> {
       @Override
@@ -277,31 +281,41 @@ public final class ConnectionGuard {
 
     /**
      * Returns whether the server may work on a new request. On an unauthenticated connection, each
-     * request after the first counts against the rate limit for new connections. Call it on ports where even an error response costs as much CPU as a TLS handshake, such as the block port, which signs its errors.
+     * request after the first counts against the rate limit for new connections. Call it on ports
+     * where even an error response costs as much CPU as a TLS handshake, such as the block port,
+     * which signs its errors.
      */
     public boolean admitsRequest() {
       return !isAnonymous || requests++ == 0 || spendStart(this);
     }
 
-    /** Records that a request had valid credentials. The connection no longer counts as anonymous, and its IP address gets higher connection limits from now on. */
+    /**
+     * Records that a request had valid credentials. The connection no longer counts as anonymous,
+     * and its IP address gets higher connection limits from now on.
+     */
     public void authenticated() {
       isAnonymous = false;
       known.put(client, true);
     }
 
-    /** Starts the timeout for receiving the request's body. Call it when the headers have arrived. */
+    /**
+     * Starts the timeout for receiving the request's body. Call it when the headers have arrived.
+     */
     public void awaitBody() {
       await(limits.idle());
     }
 
-    /** Cancels the timeout for receiving the request. Call it when the whole request has arrived. */
+    /**
+     * Cancels the timeout for receiving the request. Call it when the whole request has arrived.
+     */
     public void requestReceived() {
       isWaiting = false;
       stopDeadline();
     }
 
     /**
-     * Extends the idle timeout while the server works on a complete request. If the connection were closed now, the client could not know whether its request was carried out.
+     * Extends the idle timeout while the server works on a complete request. If the connection were
+     * closed now, the client could not know whether its request was carried out.
      */
     public void working() {
       idleTimesLeft = WORK_IDLE_TIMES;
@@ -319,7 +333,10 @@ public final class ConnectionGuard {
       return --idleTimesLeft > 0;
     }
 
-    /** Starts the timeout within which the client must send its next request. Call it when the response is complete. */
+    /**
+     * Starts the timeout within which the client must send its next request. Call it when the
+     * response is complete.
+     */
     public void responseSent() {
       isWaiting = true;
       await(limits.idle().plus(limits.head()));
@@ -333,7 +350,10 @@ public final class ConnectionGuard {
       await(LINGER);
     }
 
-    /** Closes the connection at once, and discards unsent data. A normal close in Vert.x would wait until the client has read it. */
+    /**
+     * Closes the connection at once, and discards unsent data. A normal close in Vert.x would wait
+     * until the client has read it.
+     */
     public void abort() {
       if (!isCut) {
         isCut = true;

@@ -28,7 +28,8 @@ public final class ConnectionLimitingTransport {
   private ConnectionLimitingTransport() {}
 
   /**
-   * Creates a Vert.x instance in which all servers share these connection limits. The instance also runs a timer that turns on TCP keep-alive for all remote connections of this process.
+   * Creates a Vert.x instance in which all servers share these connection limits. The instance also
+   * runs a timer that turns on TCP keep-alive for all remote connections of this process.
    */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());

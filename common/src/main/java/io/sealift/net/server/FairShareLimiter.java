@@ -28,7 +28,10 @@ public final class FairShareLimiter<C> {
     return true;
   }
 
-  /** Takes a slot for the client unconditionally: unlike {@link #tryAcquire}, even beyond its fair share or the total limit. */
+  /**
+   * Takes a slot for the client unconditionally: unlike {@link #tryAcquire}, even beyond its fair
+   * share or the total limit.
+   */
   public synchronized void add(C client) {
     taken.merge(client, 1, Integer::sum);
     size++;

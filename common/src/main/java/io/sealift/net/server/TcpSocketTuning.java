@@ -52,7 +52,8 @@ public final class TcpSocketTuning {
   private static final int REPEAT_SECONDS = 2;
 
   /**
-   * The number of unanswered keep-alive probes after which TCP closes the connection. Together they take four minutes, so that the timeouts of Kafka and HTTP clients fire first.
+   * The number of unanswered keep-alive probes after which TCP closes the connection. Together they
+   * take four minutes, so that the timeouts of Kafka and HTTP clients fire first.
    */
   private static final int REPEATS = 120;
 
@@ -62,7 +63,8 @@ public final class TcpSocketTuning {
   private TcpSocketTuning() {}
 
   /**
-   * Sets options on a socket that other code owns, found by its file descriptor. It must not close the socket: the descriptor may belong to another file by now.
+   * Sets options on a socket that other code owns, found by its file descriptor. It must not close
+   * the socket: the descriptor may belong to another file by now.
    */
   @FunctionalInterface
   private interface Change {

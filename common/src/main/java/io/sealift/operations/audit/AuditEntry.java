@@ -25,7 +25,10 @@ public record AuditEntry(
     keys = List.copyOf(keys);
   }
 
-  /** Returns a copy in which the lists of resources, regions and keys are each cut to {@code ids} elements, so that the record fits the maximum line length. */
+  /**
+   * Returns a copy in which the lists of resources, regions and keys are each cut to {@code ids}
+   * elements, so that the record fits the maximum line length.
+   */
   AuditEntry withAtMost(int ids) {
     List<UsedKey> fewer = first(ids, keys);
     return new AuditEntry(

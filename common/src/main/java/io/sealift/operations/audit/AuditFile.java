@@ -53,11 +53,12 @@ final class AuditFile implements AuditDestination {
   }
 
   /**
-   * Opens the file, and creates it if it does not exist. 
- * @param sizeBytes the size at which the file is rotated 
- * @param kept how many rotated files to keep
+   * Opens the file, and creates it if it does not exist.
    *
-   * @throws IOException if the file cannot be written, for a reason other than a read-only or full disk
+   * @param sizeBytes the size at which the file is rotated
+   * @param kept how many rotated files to keep
+   * @throws IOException if the file cannot be written, for a reason other than a read-only or full
+   *     disk
    */
   static AuditFile open(Path file, long sizeBytes, int kept) throws IOException {
     return new AuditFile(file.toAbsolutePath(), sizeBytes, kept);
@@ -112,7 +113,9 @@ final class AuditFile implements AuditDestination {
 
   /**
    * Rotates the log: renames FILE to FILE.1, FILE.1 to FILE.2 and so on, up to the first unused
-   * number. If this fails, the current file keeps growing. A failed rotation leaves a number unused, and the next one stops at that number. So repeated failures do not delete one old file each.
+   * number. If this fails, the current file keeps growing. A failed rotation leaves a number
+   * unused, and the next one stops at that number. So repeated failures do not delete one old file
+   * each.
    */
   private void rename() {
     int last = 1;

@@ -30,7 +30,10 @@ final class AuditRateLimiter {
    */
   static final int MOST_UNSIGNED = 1_000;
 
-  /** The value of {@code action} in an audit record that only counts the refused requests above the rate limit. */
+  /**
+   * The value of {@code action} in an audit record that only counts the refused requests above the
+   * rate limit.
+   */
   static final String REFUSED_REQUESTS = "requests refused";
 
   /**
@@ -62,7 +65,9 @@ final class AuditRateLimiter {
         new Who(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("others"));
 
     /**
-     * Returns the key under which an entry above the rate limit is counted: its client, action and outcome. All refused actions share one name, because a client could otherwise create any number of keys by inventing action names.
+     * Returns the key under which an entry above the rate limit is counted: its client, action and
+     * outcome. All refused actions share one name, because a client could otherwise create any
+     * number of keys by inventing action names.
      */
     static Summary of(AuditEntry entry) {
       Who who = entry.who();

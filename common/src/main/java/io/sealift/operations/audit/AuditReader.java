@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches all files of an audit log, newest record first. Safe for use by many threads, also while
- * records are written. If the log is rotated during a search, the result can miss records, but contains none twice. 
- * @param kept how many rotated files to search for each kind of audit file 
+ * records are written. If the log is rotated during a search, the result can miss records, but
+ * contains none twice.
+ *
+ * @param kept how many rotated files to search for each kind of audit file
  * @param mostLookedAt the most records that one search reads
  */
 public record AuditReader(Path file, int kept, int mostLookedAt) {
@@ -54,7 +56,8 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
   /**
    * The selected records, newest first.
    *
-   * @param next the id to pass as {@code before} in the next {@link Question}, to get older records; absent at the end of the log
+   * @param next the id to pass as {@code before} in the next {@link Question}, to get older
+   *     records; absent at the end of the log
    */
   public record Found(List<JsonNode> records, Optional<String> next) {
     public Found {

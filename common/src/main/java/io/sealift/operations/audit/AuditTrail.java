@@ -66,8 +66,12 @@ public final class AuditTrail implements AutoCloseable {
   private final AuditRateLimiter budget = new AuditRateLimiter();
   private final BackgroundScheduler timer = new BackgroundScheduler("audit");
 
-  /** Creates an audit log on these destinations. Unlike {@link #open}, starts no timer for summaries. 
- * @param recordedBy the coordinator or agent that writes the records */
+  /**
+   * Creates an audit log on these destinations. Unlike {@link #open}, starts no timer for
+   * summaries.
+   *
+   * @param recordedBy the coordinator or agent that writes the records
+   */
   public AuditTrail(
       Destinations destinations,
       String recordedBy,
@@ -82,9 +86,11 @@ public final class AuditTrail implements AutoCloseable {
   }
 
   /**
-   * Opens the audit log, and starts a timer. Every minute, the timer writes the counts of the actions that exceeded the rate limit for audit records.
+   * Opens the audit log, and starts a timer. Every minute, the timer writes the counts of the
+   * actions that exceeded the rate limit for audit records.
    *
-   * @throws IOException if a file cannot be written, for a reason other than a read-only or full disk
+   * @throws IOException if a file cannot be written, for a reason other than a read-only or full
+   *     disk
    */
   public static AuditTrail open(
       AuditSettings settings,
@@ -127,8 +133,8 @@ public final class AuditTrail implements AutoCloseable {
   }
 
   /**
-   * Records one action. If its account has exceeded its limit of audit records per minute, a refused action is only counted, and an
-   * accepted one goes into a separate file.
+   * Records one action. If its account has exceeded its limit of audit records per minute, a
+   * refused action is only counted, and an accepted one goes into a separate file.
    */
   public synchronized void record(AuditEntry entry) {
     boolean isAccepted = entry.outcome() == Outcome.ACCEPTED;

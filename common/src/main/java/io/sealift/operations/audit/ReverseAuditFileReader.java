@@ -57,7 +57,8 @@ final class ReverseAuditFileReader implements Closeable {
   }
 
   /**
-   * Reads one line backward. Returns empty if the line is not an audit record, or if the file is exhausted; the next call then reads the next older file.
+   * Reads one line backward. Returns empty if the line is not an audit record, or if the file is
+   * exhausted; the next call then reads the next older file.
    */
   private Optional<Line> read() throws IOException {
     ReversedLinesFileReader lines = reader == null ? open() : reader;

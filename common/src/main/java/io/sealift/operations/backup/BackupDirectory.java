@@ -174,8 +174,9 @@ public final class BackupDirectory {
    * Deletes expired backups, runs {@code addition} to store a new backup, and deletes expired
    * backups again. The first pass makes room on a full disk.
    *
-   * @param certain a time that has certainly passed, so that a clock that is ahead deletes nothing early 
- * @param needed the ids of backups that stay in any case
+   * @param certain a time that has certainly passed, so that a clock that is ahead deletes nothing
+   *     early
+   * @param needed the ids of backups that stay in any case
    */
   public void pruneAround(Instant certain, List<String> needed, Addition addition)
       throws IOException {

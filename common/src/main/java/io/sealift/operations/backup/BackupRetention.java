@@ -35,7 +35,8 @@ public final class BackupRetention {
   private BackupRetention() {}
 
   /**
-   * Returns the newest backup of each series: a series is all backups of the same key ring or, for the head office, of the same cluster. The argument and the result are sorted newest first.
+   * Returns the newest backup of each series: a series is all backups of the same key ring or, for
+   * the head office, of the same cluster. The argument and the result are sorted newest first.
    */
   public static List<StoredBackup> lastOfEachSeries(List<StoredBackup> backups) {
     Set<String> seen = new HashSet<>();
@@ -46,7 +47,8 @@ public final class BackupRetention {
    * Returns the backups to delete.
    *
    * @param backups all stored backups, newest first
-   * @param certain a time that has certainly passed, from which ages are measured, so that a clock that is ahead expires nothing early
+   * @param certain a time that has certainly passed, from which ages are measured, so that a clock
+   *     that is ahead expires nothing early
    */
   static List<StoredBackup> expired(List<StoredBackup> backups, Instant certain) {
     List<StoredBackup> last = lastOfEachSeries(backups);

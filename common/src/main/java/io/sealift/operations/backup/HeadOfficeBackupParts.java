@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The files in a backup of the head office, such as {@code secrets.key}, in named groups. In the backup, they precede the journal's records, and both are compressed together.
+ * The files in a backup of the head office, such as {@code secrets.key}, in named groups. In the
+ * backup, they precede the journal's records, and both are compressed together.
  *
  * @param parts the groups of files, keyed by name
  */
@@ -33,7 +34,10 @@ public record HeadOfficeBackupParts(Map<String, BackupContents> parts) {
     parts = Collections.unmodifiableMap(new TreeMap<>(parts));
   }
 
-  /** Writes these files as JSON and then the journal's records to {@code plain}, compressed with zstd but not encrypted. Closes the stream. */
+  /**
+   * Writes these files as JSON and then the journal's records to {@code plain}, compressed with
+   * zstd but not encrypted. Closes the stream.
+   */
   public void writeTo(OutputStream plain, SealedBackup.Content journal) throws IOException {
     try (var zstd = new ZstdOutputStream(plain, LEVEL);
         var output = new DataOutputStream(new BufferedOutputStream(zstd.setLong(WINDOW_LOG)))) {
@@ -61,8 +65,8 @@ public record HeadOfficeBackupParts(Map<String, BackupContents> parts) {
   }
 
   /**
-   * Decrypts a backup of the head office, and returns its files, without the journal. Reads the backup to its
-   * end, so that damage is found before anything is restored.
+   * Decrypts a backup of the head office, and returns its files, without the journal. Reads the
+   * backup to its end, so that damage is found before anything is restored.
    */
   public static HeadOfficeBackupParts of(SealedBackup backup, RecoveryKey key) throws IOException {
     try (InputStream input = open(backup, key)) {

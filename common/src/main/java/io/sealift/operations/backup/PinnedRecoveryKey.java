@@ -33,7 +33,8 @@ public record PinnedRecoveryKey(Path directory) {
   }
 
   /**
-   * Saves this key as the recovery key that this site trusts, without any check. Only for commands that run on this machine; keys sent by the head office must go through {@link #follow}.
+   * Saves this key as the recovery key that this site trusts, without any check. Only for commands
+   * that run on this machine; keys sent by the head office must go through {@link #follow}.
    */
   public void pin(PublicRecoveryKey key) throws IOException {
     file().write(key);

@@ -60,7 +60,10 @@ public final class RecoveryKey {
     return "." + text().substring(PREFIX.length());
   }
 
-  /** Returns the recovery key that follows the last dot of a join token, or empty if that part is not a valid key. */
+  /**
+   * Returns the recovery key that follows the last dot of a join token, or empty if that part is
+   * not a valid key.
+   */
   public static Optional<RecoveryKey> inToken(String token) {
     return in(PREFIX + token.substring(token.lastIndexOf('.') + 1));
   }

@@ -164,7 +164,10 @@ public final class SealedBackup {
     }
   }
 
-  /** Writes a backup to {@code file}: {@code content}, encrypted to {@code key} and signed by {@code signer}. Does not close the stream. */
+  /**
+   * Writes a backup to {@code file}: {@code content}, encrypted to {@code key} and signed by {@code
+   * signer}. Does not close the stream.
+   */
   public static void write(
       OutputStream file, Label label, PublicRecoveryKey key, BackupSigner signer, Content content)
       throws IOException {

@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs the checks of {@code sealift doctor} in parallel, so that the timeouts of several checks on a dead link or disk do not add up. Confined to one thread.
+ * Runs the checks of {@code sealift doctor} in parallel, so that the timeouts of several checks on
+ * a dead link or disk do not add up. Confined to one thread.
  */
 public final class CheckRunner {
   private static final Duration LIMIT = Duration.ofSeconds(40);
@@ -109,8 +110,12 @@ public final class CheckRunner {
         .toList();
   }
 
-  /** Converts the exception that ended a check into a result: "not checked" if the user only needs to run the doctor as root, and otherwise "failed". 
- * @param subject the file, directory or server that was being checked */
+  /**
+   * Converts the exception that ended a check into a result: "not checked" if the user only needs
+   * to run the doctor as root, and otherwise "failed".
+   *
+   * @param subject the file, directory or server that was being checked
+   */
   public static CheckResult unfinished(String check, String subject, Throwable cause) {
     if (cause instanceof AccessDeniedException && EffectiveUser.startedAsRoot()) {
       return CheckResult.failed(

@@ -35,7 +35,10 @@ public final class MachineChecks {
 
   private MachineChecks() {}
 
-  /** Checks that the directory is writable, and that its disk has more than {@code reserve} bytes free. */
+  /**
+   * Checks that the directory is writable, and that its disk has more than {@code reserve} bytes
+   * free.
+   */
   public static CheckResult disk(Path directory, long reserve) throws IOException {
     try {
       directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);

@@ -105,8 +105,12 @@ public final class NetworkChecks {
     return results;
   }
 
-  /** Checks that a port is reachable on one route. Through a proxy, it only connects, and cannot test large packets. 
- * @param what the port's name in messages, such as {@code the API} */
+  /**
+   * Checks that a port is reachable on one route. Through a proxy, it only connects, and cannot
+   * test large packets.
+   *
+   * @param what the port's name in messages, such as {@code the API}
+   */
   public static List<CheckResult> along(
       DialRoute way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
     if (way.proxy().isEmpty()) {
@@ -124,8 +128,11 @@ public final class NetworkChecks {
     }
   }
 
-  /** Probes the network path after a failed connection, and returns the cause as check results. 
- * @param what the port's name in messages, such as {@code the API} */
+  /**
+   * Probes the network path after a failed connection, and returns the cause as check results.
+   *
+   * @param what the port's name in messages, such as {@code the API}
+   */
   public static List<CheckResult> explain(String what, NetworkPathProbe path, IOException failure) {
     if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(ProxyException.class::isInstance)) {

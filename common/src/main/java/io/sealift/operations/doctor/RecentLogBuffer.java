@@ -10,7 +10,9 @@ public final class RecentLogBuffer {
   public static final RecentLogBuffer OF_PROCESS = new RecentLogBuffer();
 
   /**
-   * The length at which a stored log line is truncated. The cut could leave half a secret, which redaction would not recognize. A diagnosis shows a much shorter start of each line, so that half never appears in it.
+   * The length at which a stored log line is truncated. The cut could leave half a secret, which
+   * redaction would not recognize. A diagnosis shows a much shorter start of each line, so that
+   * half never appears in it.
    */
   private static final int MAX_CHARACTERS = 4_000;
 

@@ -39,9 +39,11 @@ public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolea
   }
 
   /**
-   * Returns this route with its path parameters, such as {@code :jobId}, replaced by the ids in order.
+   * Returns this route with its path parameters, such as {@code :jobId}, replaced by the ids in
+   * order.
    *
-   * @throws IllegalArgumentException if an id has no parameter to fill, or has a character such as {@code /} that could lead to another route
+   * @throws IllegalArgumentException if an id has no parameter to fill, or has a character such as
+   *     {@code /} that could lead to another route
    */
   public ApiRoute<Q, A> of(Object... ids) {
     String filled = path;

@@ -71,7 +71,10 @@ public final class BackupApi {
   public enum BackupState {
     /** The backup is current, and on another machine. */
     SAFE,
-    /** The machine's latest changes are still being backed up, or the backup is being sent to another machine. */
+    /**
+     * The machine's latest changes are still being backed up, or the backup is being sent to
+     * another machine.
+     */
     PENDING,
     /** The backup is current, but the cluster has no second machine to store a copy on. */
     LOCAL,
@@ -118,7 +121,8 @@ public final class BackupApi {
 
   /**
    * @param recoveryKeys the cluster's keys so far, and the new one
-   * @param signer the private key with which the head office will sign its backups. It is derived from the new recovery key, but cannot decrypt backups
+   * @param signer the private key with which the head office will sign its backups. It is derived
+   *     from the new recovery key, but cannot decrypt backups
    */
   public record NewRecoveryKey(RecoveryKeys recoveryKeys, BackupSigner signer) {}
 

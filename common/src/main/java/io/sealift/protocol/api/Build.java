@@ -42,7 +42,9 @@ public record Build(
   }
 
   /**
-   * Whether importing this build would duplicate {@code existing}. Boot facts that this build omits match any value. Otherwise a user could import a withdrawn version again just by leaving out an option.
+   * Whether importing this build would duplicate {@code existing}. Boot facts that this build omits
+   * match any value. Otherwise a user could import a withdrawn version again just by leaving out an
+   * option.
    */
   public boolean matches(Build existing) {
     return existing.isSameAs(

@@ -51,8 +51,10 @@ public final class DiagnosisApi {
   public record CheckJson(
       String check, OpenEnum<CheckResult.Verdict> verdict, String text, Optional<String> remedy) {
     /**
-     * Converts a check's result to its JSON form. 
- * @param shown turns the text and the remedy into strings. It must quote them if they come from another machine, because they are then untrusted
+     * Converts a check's result to its JSON form.
+     *
+     * @param shown turns the text and the remedy into strings. It must quote them if they come from
+     *     another machine, because they are then untrusted
      */
     public static CheckJson of(CheckResult result, Function<UntrustedText, String> shown) {
       return new CheckJson(

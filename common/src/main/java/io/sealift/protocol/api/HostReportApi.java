@@ -49,8 +49,11 @@ public final class HostReportApi {
    *     templates of this image
    */
   public record HostRemoval(String image, RegionId region, String host, Optional<String> entry) {
-    /** Returns the command that removes the host from the list of hosts that follow this image. 
- * @param purpose the words shown before the command, which say why to run it */
+    /**
+     * Returns the command that removes the host from the list of hosts that follow this image.
+     *
+     * @param purpose the words shown before the command, which say why to run it
+     */
     public Remedy remedy(String purpose) {
       return Remedy.of(
           purpose, "image follow", image, "--region", region, "--stop", "--host", host);
@@ -58,9 +61,9 @@ public final class HostReportApi {
   }
 
   /**
-   * The last report of a host that runs {@code image follow}, and whether the host is up to date. 
- * @param entry the name and platform of the host's VM template, as {@code web-incus}
+   * The last report of a host that runs {@code image follow}, and whether the host is up to date.
    *
+   * @param entry the name and platform of the host's VM template, as {@code web-incus}
    * @param error why the host's last run failed, in the host's own words
    */
   public record FollowerJson(

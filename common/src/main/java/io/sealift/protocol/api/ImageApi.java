@@ -50,7 +50,8 @@ public final class ImageApi {
   public record ImageCreated(ImageId imageId) {}
 
   /**
-   * @param force true to delete the image even if linked disks of VMs still depend on it; these disks then stop working
+   * @param force true to delete the image even if linked disks of VMs still depend on it; these
+   *     disks then stop working
    */
   public record ImageDeletion(Optional<Boolean> keepSnapshots, Optional<Boolean> force) {}
 

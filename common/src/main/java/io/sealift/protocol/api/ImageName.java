@@ -45,7 +45,10 @@ public record ImageName(
         || (owner.equals(holder) && scope.contains(name));
   }
 
-  /** Whether the text selects one version, as {@code web:7} or {@code web@DIGEST} do, unlike the bare name {@code web}. */
+  /**
+   * Whether the text selects one version, as {@code web:7} or {@code web@DIGEST} do, unlike the
+   * bare name {@code web}.
+   */
   public static boolean hasVersion(String text) {
     return parse(text)
         .filter(parts -> parts.version.isPresent() || parts.digest.isPresent())

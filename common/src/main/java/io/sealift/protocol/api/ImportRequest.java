@@ -71,7 +71,10 @@ public record ImportRequest(
     return build(ImageDigest.of(disks.stream().map(Disk::digest).toList()));
   }
 
-  /** Returns the build that this request imports: the image digest {@code ofDisks}, with the request's boot mode, architecture and platform. */
+  /**
+   * Returns the build that this request imports: the image digest {@code ofDisks}, with the
+   * request's boot mode, architecture and platform.
+   */
   public Build build(ImageDigest ofDisks) {
     return new Build(ofDisks, bootMode, architecture, platform);
   }

@@ -14,7 +14,8 @@ public record ImportedFrom(
     Optional<String> address, Optional<String> checksum, Optional<String> readAs) {
 
   /**
-   * Returns a copy without the file's checksum. The coordinator can then match the import to an existing version only by the digests of its disks.
+   * Returns a copy without the file's checksum. The coordinator can then match the import to an
+   * existing version only by the digests of its disks.
    */
   public ImportedFrom withoutChecksum() {
     return new ImportedFrom(address, Optional.empty(), readAs);

@@ -76,7 +76,8 @@ public final class JobApi {
   public record JobLimit(Optional<Long> maxBytesPerSecond, Optional<Integer> priority) {}
 
   /**
-   * @param waitMillis for long polling: if the job is running, the response is delayed until it ends, but at most this long; 0 (the default) to 1000
+   * @param waitMillis for long polling: if the job is running, the response is delayed until it
+   *     ends, but at most this long; 0 (the default) to 1000
    */
   public record JobWait(Optional<Integer> waitMillis) {
     private static final int MOST = 1_000;
@@ -152,7 +153,10 @@ public final class JobApi {
     WORKS,
     /** The key service refused to use the key. The target's {@code problem} field says why. */
     REFUSED,
-    /** The key was not tested, because no agent of the region answered in time, or an upgrade is needed first. */
+    /**
+     * The key was not tested, because no agent of the region answered in time, or an upgrade is
+     * needed first.
+     */
     UNANSWERED
   }
 

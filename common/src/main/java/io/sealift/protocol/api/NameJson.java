@@ -80,8 +80,8 @@ public record NameJson(
    * The public SSH key of a publisher that a replication rule trusts to sign versions.
    *
    * @param fingerprint as {@code ssh-keygen -l} prints it
-   * @param key the public key, as {@code ssh-ed25519 AAAA...} 
- * @param name the comment at the end of the key's {@code .pub} line
+   * @param key the public key, as {@code ssh-ed25519 AAAA...}
+   * @param name the comment at the end of the key's {@code .pub} line
    */
   public record TrustedKey(String fingerprint, String key, Optional<String> name) {}
 

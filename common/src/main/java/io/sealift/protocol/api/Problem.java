@@ -38,20 +38,26 @@ public record Problem(
     implements ProblemBuilder.With {
 
   /**
-   * The maximum length of {@link #message}, in characters. It is chosen so that {@link #firstLine} fits into 80 columns, if the formatted time has 16 characters.
+   * The maximum length of {@link #message}, in characters. It is chosen so that {@link #firstLine}
+   * fits into 80 columns, if the formatted time has 16 characters.
    */
   public static final int MAX_MESSAGE = 47;
 
-  /** Returns a line such as {@code Problem: shop is offline since 08:50}. 
- * @param times formats the time at which the problem began */
+  /**
+   * Returns a line such as {@code Problem: shop is offline since 08:50}.
+   *
+   * @param times formats the time at which the problem began
+   */
   public String firstLine(Function<Instant, String> times) {
     return "%s: %s since %s."
         .formatted(needsPerson() ? "Problem" : "Warning", message, times.apply(since));
   }
 
   /**
-   * Returns {@link #detail}, followed by "It waits until TIME." if {@link #until} is present. Empty if both are absent. 
- * @param times formats that time
+   * Returns {@link #detail}, followed by "It waits until TIME." if {@link #until} is present. Empty
+   * if both are absent.
+   *
+   * @param times formats that time
    */
   public Optional<String> explanation(Function<Instant, String> times) {
     Optional<String> wait = until.map(end -> "It waits until " + times.apply(end) + ".");
@@ -66,7 +72,10 @@ public record Problem(
     return !severity.is(Severity.WARNING);
   }
 
-  /** A secondary problem that another problem causes, such as a release that waits for an offline region. Its fields mean the same as a problem's. */
+  /**
+   * A secondary problem that another problem causes, such as a release that waits for an offline
+   * region. Its fields mean the same as a problem's.
+   */
   @RecordBuilder
   public record Consequence(
       String code,

@@ -22,7 +22,8 @@ public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age)
   }
 
   /**
-   * Describes a machine's Sealift release, and whether it is older or newer than the head office's. Call it only at the head office, because it compares with the release of this process.
+   * Describes a machine's Sealift release, and whether it is older or newer than the head office's.
+   * Call it only at the head office, because it compares with the release of this process.
    */
   public static ProgramJson of(ProgramRelease program) {
     return new ProgramJson(

@@ -36,7 +36,8 @@ public final class RecoveryApi {
   public record AcceptKeyRing(boolean dryRun) {}
 
   /**
-   * @param except the access keys and shares that must not become valid again, each named by its {@code accessKeyId} or {@code share} value in the restore's status
+   * @param except the access keys and shares that must not become valid again, each named by its
+   *     {@code accessKeyId} or {@code share} value in the restore's status
    * @param onlyRegions true readmits only the suspended regions, and keeps access keys and shares
    *     suspended. Confirm again without this flag after those regions have reported, because they
    *     may know of revocations that the backup lacks

@@ -67,7 +67,10 @@ public record Remedy(String purpose, String command, List<String> arguments) {
         purpose, command, Stream.concat(arguments.stream(), Stream.of(ACCOUNT, owner)).toArray());
   }
 
-  /** Returns {@code TEXT; PURPOSE: sealift COMMAND ARGUMENTS}, for outputs that have no separate field for a suggested command. */
+  /**
+   * Returns {@code TEXT; PURPOSE: sealift COMMAND ARGUMENTS}, for outputs that have no separate
+   * field for a suggested command.
+   */
   public String after(String text) {
     return "%s; %s: sealift %s %s"
         .formatted(text, purpose, command, String.join(" ", arguments))

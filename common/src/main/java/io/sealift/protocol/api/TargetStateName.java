@@ -14,7 +14,10 @@ public enum TargetStateName {
   CREATE_FAILED,
   CANCELLED;
 
-  /** Returns the constant for the class that represents a target's state in the journal. They are matched by the class's JSON type name, in upper case. */
+  /**
+   * Returns the constant for the class that represents a target's state in the journal. They are
+   * matched by the class's JSON type name, in upper case.
+   */
   public static TargetStateName of(Class<?> typeOfState) {
     return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
   }

@@ -31,7 +31,8 @@ public final class TransferApi {
   public record UploadComplete(List<UploadedDisk> disks) {}
 
   /**
-   * A client's report that it downloaded bytes that do not match the disk's digest. The region then checks that disk for damage.
+   * A client's report that it downloaded bytes that do not match the disk's digest. The region then
+   * checks that disk for damage.
    *
    * @param snapshotId the affected disk's id, from the download response
    */

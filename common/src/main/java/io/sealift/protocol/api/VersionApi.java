@@ -116,7 +116,8 @@ public final class VersionApi {
    * @param image a version, as {@code web:7}. A bare name is accepted only if it has a single
    *     version, or with allVersions
    * @param region the region to delete from; by default, all regions
-   * @param force true to delete even images that linked disks of VMs still depend on; these disks then stop working
+   * @param force true to delete even images that linked disks of VMs still depend on; these disks
+   *     then stop working
    */
   public record VersionDeletion(
       String image,
@@ -165,7 +166,8 @@ public final class VersionApi {
       String image, Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
 
   /**
-   * @param image the shared image that you no longer want access to: a name as {@code OWNER/web}, a version as {@code OWNER/web:7}, or an image id
+   * @param image the shared image that you no longer want access to: a name as {@code OWNER/web}, a
+   *     version as {@code OWNER/web:7}, or an image id
    */
   public record ShareDrop(String image) {}
 

@@ -34,7 +34,10 @@ public sealed interface AgentMessage extends MessageFromRegion {
    */
   Duration RESTING_SILENCE = Duration.ofSeconds(150);
 
-  /** How often a resting (idle) agent repeats a status message that has not changed, such as its certificate or a failed link probe. */
+  /**
+   * How often a resting (idle) agent repeats a status message that has not changed, such as its
+   * certificate or a failed link probe.
+   */
   Duration RESTING_REPEAT = Duration.ofHours(1);
 
   /**
@@ -222,7 +225,9 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * The state of a site's backups. Sent after each change, and then every minute. All ids and
    * hashes have 32 hexadecimal digits.
    *
-   * @param bootId identifies the site's machine since its last boot. If the head office has the same id, both run on one machine, so their copies of each other's backups would be lost together
+   * @param bootId identifies the site's machine since its last boot. If the head office has the
+   *     same id, both run on one machine, so their copies of each other's backups would be lost
+   *     together
    * @param recoveryKey the fingerprint of the recovery key that the site trusts; absent until there
    *     is one
    * @param keyRing a hash that changes with the key ring; absent while the ring is missing or
@@ -273,7 +278,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
   }
 
   /**
-   * The results of an agent's {@code sealift doctor} checks, and its recent log lines. Sent on request, when the agent starts, after it was offline, and when a check's verdict changes.
+   * The results of an agent's {@code sealift doctor} checks, and its recent log lines. Sent on
+   * request, when the agent starts, after it was offline, and when a check's verdict changes.
    *
    * @param request the number of the last request for a diagnosis that the agent has received, or 0
    * @param absences the periods in which the agent was offline, oldest first

@@ -40,8 +40,11 @@ public class AgentRegistry {
 
   private record UpgradeNeeded(String reason, Instant at) {}
 
-  /** An agent's last registration, which is also its heartbeat. 
- * @param silence the heartbeat timeout: how long after {@code at} the agent still counts as alive */
+  /**
+   * An agent's last registration, which is also its heartbeat.
+   *
+   * @param silence the heartbeat timeout: how long after {@code at} the agent still counts as alive
+   */
   public record LastRegistration(AgentRegistered agent, Instant at, Duration silence) {
     public boolean isAlive(Instant now) {
       return isWithin(silence, now);
@@ -142,12 +145,18 @@ public class AgentRegistry {
     admitted.put(region, Instant.MAX);
   }
 
-  /** Records that a removed region was added again under the same name. Its agents' registrations count again from {@code at} on. */
+  /**
+   * Records that a removed region was added again under the same name. Its agents' registrations
+   * count again from {@code at} on.
+   */
   public synchronized void added(RegionId region, Instant at) {
     admitted.replace(region, Instant.MAX, at);
   }
 
-  /** Records that the region's machine was replaced at {@code at}. Earlier messages of the region come from the old machine, and are ignored from now on. */
+  /**
+   * Records that the region's machine was replaced at {@code at}. Earlier messages of the region
+   * come from the old machine, and are ignored from now on.
+   */
   public synchronized void replaced(RegionId region, Instant at) {
     admitted.put(region, at);
   }
@@ -188,7 +197,10 @@ public class AgentRegistry {
     return regions.getOrDefault(region, Map.of()).values().stream().filter(this::counts).toList();
   }
 
-  /** Lists the region's agents whose last registration is within {@code lately} of {@code now}, ordered by id. */
+  /**
+   * Lists the region's agents whose last registration is within {@code lately} of {@code now},
+   * ordered by id.
+   */
   public List<AgentRegistered> heardWithin(Duration lately, RegionId region, Instant now) {
     return of(region).stream()
         .filter(heard -> heard.isWithin(lately, now))

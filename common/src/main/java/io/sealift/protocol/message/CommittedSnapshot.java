@@ -22,7 +22,8 @@ public record CommittedSnapshot(
     long plainBytes,
     long storedBytes) {
   /**
-   * The extra stored bytes that {@link #fits} tolerates for the manifest and the block tables. On a tiny disk, these can be larger than the data.
+   * The extra stored bytes that {@link #fits} tolerates for the manifest and the block tables. On a
+   * tiny disk, these can be larger than the data.
    */
   private static final long SPARE_BYTES = 16 << 20;
 
@@ -41,7 +42,8 @@ public record CommittedSnapshot(
   }
 
   /**
-   * Describes a committed snapshot from the receipts of its segments: which segments hold data, and their total sizes.
+   * Describes a committed snapshot from the receipts of its segments: which segments hold data, and
+   * their total sizes.
    *
    * @param manifestBytes length of the manifest file
    */

@@ -35,7 +35,10 @@ public record CopyRequest(
     targets = List.copyOf(targets);
   }
 
-  /** Returns a builder with the request token, the source region and the targets set. Other fields keep their defaults. */
+  /**
+   * Returns a builder with the request token, the source region and the targets set. Other fields
+   * keep their defaults.
+   */
   public static CopyRequestBuilder of(
       String token, String region, List<CopyTargetRequest> targets) {
     return CopyRequestBuilder.builder().requestToken(token).region(region).targets(targets);

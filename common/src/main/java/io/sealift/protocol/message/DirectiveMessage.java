@@ -212,7 +212,10 @@ public sealed interface DirectiveMessage {
       return KIND + agent.region() + "/" + agent.agentId();
     }
 
-    /** Parses a Kafka record key of the form {@code address/REGION/AGENT}. Returns empty for any other key. */
+    /**
+     * Parses a Kafka record key of the form {@code address/REGION/AGENT}. Returns empty for any
+     * other key.
+     */
     public static Optional<QualifiedAgentId> agentOf(String key) {
       if (!key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME)) {
         return Optional.empty();

@@ -63,7 +63,9 @@ public final class ForwardCompatibleJson {
   }
 
   /**
-   * Reads a value, and refuses unknown fields. Use it where ignoring a newer release's field would do harm: the field could restrict a permission, or would be lost when the value is written back.
+   * Reads a value, and refuses unknown fields. Use it where ignoring a newer release's field would
+   * do harm: the field could restrict a permission, or would be lost when the value is written
+   * back.
    *
    * @throws NewerReleaseException if the value needs a newer release, or has an unknown field, type
    *     or constant

@@ -46,7 +46,10 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
             .noneMatch(term -> term.id().equals(seen.term()) && seen.revision() <= term.revision());
   }
 
-  /** Returns this history with the current term ended, and a new term {@code id} begun at the next revision. Called when a coordinator takes over the engine. */
+  /**
+   * Returns this history with the current term ended, and a new term {@code id} begun at the next
+   * revision. Called when a coordinator takes over the engine.
+   */
   public JournalHistory inNewTerm(String id) {
     return new JournalHistory(
         new JournalPosition(end.journal(), id, end.revision() + 1), terms().toList());

@@ -120,7 +120,8 @@ public final class JsonMessageCodec<M> {
   }
 
   /**
-   * Reads only the fields that the class {@code fields} declares, and ignores the rest. Used to answer the sender of a message that only a newer release can decode completely.
+   * Reads only the fields that the class {@code fields} declares, and ignores the rest. Used to
+   * answer the sender of a message that only a newer release can decode completely.
    *
    * @throws MessageFormatException if even these fields cannot be read
    */

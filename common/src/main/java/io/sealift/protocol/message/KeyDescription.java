@@ -71,7 +71,8 @@ public record KeyDescription(
   }
 
   /**
-   * Returns when each version of the key was created, oldest first. If two key rings each created a version with the same number, the times show that these versions differ.
+   * Returns when each version of the key was created, oldest first. If two key rings each created a
+   * version with the same number, the times show that these versions differ.
    */
   public List<Instant> versionTimes() {
     return Stream.concat(Stream.of(createdAt), rotation.orElse(KeyRotation.NONE).madeAt().stream())

@@ -10,7 +10,9 @@ import java.util.List;
  *
  * @param missing the keys that lack versions in the ring
  * @param destroyed the keys that the ring destroyed after their waiting period
- * @param newer the keys that the journal should learn from the ring: the region's default and service keys, keys with a higher revision or version in the ring, and keys that stored snapshots need but the journal lacks
+ * @param newer the keys that the journal should learn from the ring: the region's default and
+ *     service keys, keys with a higher revision or version in the ring, and keys that stored
+ *     snapshots need but the journal lacks
  */
 public record KeyRingDifferences(
     KeyRingId ringId, List<MissingKey> missing, List<KeyId> destroyed, List<KeyDescription> newer) {

@@ -62,7 +62,10 @@ public sealed interface ReportMessage extends MessageFromRegion {
       TaskHeader head, AttemptId attempt, AgentId agentId, FailureCode code, UntrustedText reason)
       implements AttemptReport {}
 
-  /** Reports that a target has passed its preflight checks (key, free space, source), and carries the wrapped data key of each new snapshot. */
+  /**
+   * Reports that a target has passed its preflight checks (key, free space, source), and carries
+   * the wrapped data key of each new snapshot.
+   */
   record TargetPrepared(
       TaskHeader head, AttemptId attempt, AgentId agentId, List<PreparedSnapshot> snapshots)
       implements AttemptReport {
@@ -196,10 +199,12 @@ public sealed interface ReportMessage extends MessageFromRegion {
   }
 
   /**
-   * Tells a rebuild a version number that must not be reused. The store's manifests might not show it, for example because the version was deleted. Sent before {@link ManifestsRead}.
+   * Tells a rebuild a version number that must not be reused. The store's manifests might not show
+   * it, for example because the version was deleted. Sent before {@link ManifestsRead}.
    *
-   * @param entry an image with that version number, as serialized in the site's view 
- * @param signature a coordinator's signature of {@code entry}, which proves that the version existed
+   * @param entry an image with that version number, as serialized in the site's view
+   * @param signature a coordinator's signature of {@code entry}, which proves that the version
+   *     existed
    */
   record NumberSeen(AgentId agentId, RegionId region, String entry, String signature)
       implements ReportMessage {}
@@ -211,7 +216,10 @@ public sealed interface ReportMessage extends MessageFromRegion {
   record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
       implements ReportMessage {}
 
-  /** Reports that an agent could not read a stored segment for a client's download. The engine then has the segment checked for damage. */
+  /**
+   * Reports that an agent could not read a stored segment for a client's download. The engine then
+   * has the segment checked for damage.
+   */
   record DamageSuspected(AgentId agentId, RegionId region, SnapshotId snapshotId, int segment)
       implements ReportMessage {}
 

@@ -22,7 +22,8 @@ public record SegmentReceipt(
     long storedBytes,
     String digest) {
   /**
-   * The largest size in bytes that a receipt may state: twice the largest segment. Without a limit, a hostile region could report sizes whose sum overflows.
+   * The largest size in bytes that a receipt may state: twice the largest segment. Without a limit,
+   * a hostile region could report sizes whose sum overflows.
    */
   static final long MAX_BYTES = 32L << 30;
 

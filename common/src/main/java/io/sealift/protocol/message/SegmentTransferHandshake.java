@@ -39,7 +39,8 @@ public final class SegmentTransferHandshake {
    * The agent's response when it is ready to transfer the segment.
    *
    * @param endpoint the agent's block port
-   * @param transferId a single-use token that authorizes one request to the block port, within a minute
+   * @param transferId a single-use token that authorizes one request to the block port, within a
+   *     minute
    */
   public record Ready(Endpoint endpoint, String transferId) {
     public Ready {

@@ -4,6 +4,9 @@ import io.sealift.model.DataKeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 
-/** Identifies the snapshot from which a copy reads. 
- * @param sealId the id of that snapshot's data key */
+/**
+ * Identifies the snapshot from which a copy reads.
+ *
+ * @param sealId the id of that snapshot's data key
+ */
 public record SourceSnapshot(RegionId region, SnapshotId snapshotId, DataKeyId sealId) {}

@@ -45,7 +45,10 @@ public record StageTimes(
         syncMillis + other.syncMillis);
   }
 
-  /** Returns the milliseconds of each stage, keyed by the stage's name in metrics, such as {@code key-service} or {@code network}. */
+  /**
+   * Returns the milliseconds of each stage, keyed by the stage's name in metrics, such as {@code
+   * key-service} or {@code network}.
+   */
   public Map<String, Long> byStage() {
     return Map.of(
         "key-service", keyServiceMillis,

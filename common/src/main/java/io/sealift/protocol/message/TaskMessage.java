@@ -24,8 +24,8 @@ public sealed interface TaskMessage {
    * @param account the account that requested the target; if {@code key} is a customer key, this
    *     account must own it
    * @param spaceBytes the most bytes that the target will store
-   * @param grantTickets the tickets for fetching the source's data keys, in the order of {@code snapshots}; empty for
-   *     an import
+   * @param grantTickets the tickets for fetching the source's data keys, in the order of {@code
+   *     snapshots}; empty for an import
    */
   record PrepareTarget(
       TaskHeader head,

@@ -38,7 +38,9 @@ public enum TransferMode {
     return this == AUTO || this == COMPACT;
   }
 
-  /** Returns the mode's lower-case name, such as {@code compact}, as used in options and settings. */
+  /**
+   * Returns the mode's lower-case name, such as {@code compact}, as used in options and settings.
+   */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -17,13 +17,16 @@ import java.util.stream.Collectors;
  *     message directly
  */
 public record UntrustedText(@JsonValue String text) {
-  /** The length, in characters, at which the text is truncated. API error messages have a higher limit of their own, so they do not cut off the quoted text's closing quotation mark.
+  /**
+   * The length, in characters, at which the text is truncated. API error messages have a higher
+   * limit of their own, so they do not cut off the quoted text's closing quotation mark.
    */
   private static final int MOST_SHOWN = 700;
 
   /**
    * The allowlist of letters. A denylist would not work, because many Unicode characters look like
-   * quotation marks. Right-to-left letters are left out, because they could make the text appear outside its quotation marks.
+   * quotation marks. Right-to-left letters are left out, because they could make the text appear
+   * outside its quotation marks.
    */
   private static final String LETTERS =
       "A-Za-zÀ-ňŊ-žΆΈ-ώЀ-џ\\u3041-\\u3096\\u30a1-\\u30fa\\u30fc\\u4e00-\\u9fff\\uac00-\\ud7a3";

@@ -14,7 +14,8 @@ import java.util.Base64;
  */
 public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
   /**
-   * The prefix of every ciphertext from Vault's transit engine. Its length is a multiple of 3, so all such ciphertexts also share a prefix in base64, and can be recognized without decoding.
+   * The prefix of every ciphertext from Vault's transit engine. Its length is a multiple of 3, so
+   * all such ciphertexts also share a prefix in base64, and can be recognized without decoding.
    */
   public static final String VAULT_START = "vault:";
 
@@ -32,7 +33,10 @@ public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
     }
   }
 
-  /** Whether the blob has a second layer of encryption, by Vault, on top of the key ring's. Unwrapping it then needs a call to Vault. */
+  /**
+   * Whether the blob has a second layer of encryption, by Vault, on top of the key ring's.
+   * Unwrapping it then needs a call to Vault.
+   */
   public boolean needsVault() {
     return blob.startsWith(VAULT_START_BASE64);
   }

@@ -48,7 +48,9 @@ public final class HostApi {
       Optional<Integer> blockPort) {
     private static final String PURPOSE = "sealift/1/agent-certificate";
 
-    /** Returns a copy with the port on which the agent serves blocks, so that {@code sealift doctor} can test that port without starting a transfer.
+    /**
+     * Returns a copy with the port on which the agent serves blocks, so that {@code sealift doctor}
+     * can test that port without starting a transfer.
      */
     public Greeting withBlockPort(int port) {
       return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port));
@@ -113,7 +115,9 @@ public final class HostApi {
    */
   public record DiskKey(UUID diskId, AccountId owner, String name, WrappedKey wrappedKey) {}
 
-  /** A VM disk's LUKS passphrase as an agent returns it to a host: in plain text for immediate use, and encrypted ({@code wrapped}) for the host to store.
+  /**
+   * A VM disk's LUKS passphrase as an agent returns it to a host: in plain text for immediate use,
+   * and encrypted ({@code wrapped}) for the host to store.
    *
    * @param passphrase 44 characters, to be passed to LUKS without decoding
    */

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  *
  * @param image the image's description, without its holds
  * @param geometries each disk's size and division into segments
- * @param latest whether the name without a version, such as {@code web}, resolves to this image in this region
+ * @param latest whether the name without a version, such as {@code web}, resolves to this image in
+ *     this region
  * @param notice a message for users who request the latest version, saying that the region is
  *     behind or that a newer version is on its way
  * @param releasedLater for the latest image: the released versions that the region still lacks
@@ -41,7 +42,10 @@ public record SiteImage(
     return image.imageId().equals(id) || replaces.contains(id);
   }
 
-  /** Returns the highest of these version numbers: this image's, those of later releases that the region still lacks, and those that were withdrawn, rolled back or deleted. */
+  /**
+   * Returns the highest of these version numbers: this image's, those of later releases that the
+   * region still lacks, and those that were withdrawn, rolled back or deleted.
+   */
   public int highestNumber() {
     return Stream.concat(
             releasedLater.stream(),

@@ -11,7 +11,8 @@ import java.util.List;
  * @param withdrawn the numbers of the withdrawn versions, also of deleted ones
  * @param takenBackUpTo the highest version that was rolled back or deleted while no newer one was
  *     released; 0 if there is none
- * @param standing the exceptions from {@code takenBackUpTo}: versions up to that number that are newer than the region's latest, but still valid
+ * @param standing the exceptions from {@code takenBackUpTo}: versions up to that number that are
+ *     newer than the region's latest, but still valid
  */
 public record VersionWithdrawalHistory(
     DecisionSequenceNumber stamp,

@@ -78,7 +78,10 @@ public sealed interface ViewMessage {
    */
   record ClaimAnswered(AgentId agentId, String machine, Optional<Endpoint> heldAt)
       implements ViewMessage {
-    /** Returns the Kafka record key, which contains a 12-bit hash of the agent id. Compaction keeps one record per key, so a site cannot fill the topic by inventing ids. If a hash collision overwrites an answer, the agent asks again.
+    /**
+     * Returns the Kafka record key, which contains a 12-bit hash of the agent id. Compaction keeps
+     * one record per key, so a site cannot fill the topic by inventing ids. If a hash collision
+     * overwrites an answer, the agent asks again.
      */
     @Override
     public String key() {
@@ -152,7 +155,9 @@ public sealed interface ViewMessage {
    */
   record ImageWithReaders(List<AccountId> readers, SignedImage image) {}
 
-  /** The table of contents of a view. It commits the view by mapping each page number to the id of the {@link ViewPage} that belongs there. Unlisted pages are empty.
+  /**
+   * The table of contents of a view. It commits the view by mapping each page number to the id of
+   * the {@link ViewPage} that belongs there. Unlisted pages are empty.
    *
    * @param state the journal position at which the view was built
    * @param earlier the earlier periods of engine ownership that led to that state, the oldest first

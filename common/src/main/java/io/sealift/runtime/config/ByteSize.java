@@ -57,7 +57,10 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return unit == 0 ? count + " B" : String.format(Locale.ROOT, "%.1f %s", value, units[unit]);
   }
 
-  /** Formats the size in the largest unit that divides it exactly, such as {@code 1536MiB}. {@link #parse} can read the result. */
+  /**
+   * Formats the size in the largest unit that divides it exactly, such as {@code 1536MiB}. {@link
+   * #parse} can read the result.
+   */
   @Override
   public String toString() {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};

@@ -2,7 +2,9 @@ package io.sealift.runtime.config;
 
 import java.util.List;
 
-/** Validates a combination of settings. It also runs if some settings are missing or invalid, so it must read them with {@link ConfigValues#find}; {@code get} would throw.
+/**
+ * Validates a combination of settings. It also runs if some settings are missing or invalid, so it
+ * must read them with {@link ConfigValues#find}; {@code get} would throw.
  */
 @FunctionalInterface
 public interface ConfigCheck {

@@ -64,7 +64,10 @@ public record ConfigKey<T>(
     return name + FILE_SUFFIX;
   }
 
-  /** Returns the name of the environment variable that overrides this setting's value in the file, such as {@code SEALIFT_AGENT_SLOTS} for {@code agent.slots}. */
+  /**
+   * Returns the name of the environment variable that overrides this setting's value in the file,
+   * such as {@code SEALIFT_AGENT_SLOTS} for {@code agent.slots}.
+   */
   public String variable() {
     return variable(name);
   }

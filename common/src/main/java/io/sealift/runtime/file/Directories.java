@@ -170,7 +170,8 @@ public final class Directories {
 
   /**
    * Whether the file exists, and belongs to another user than this process. Symbolic links are not
-   * followed. Unlike {@link #isOwn}, it creates no temporary file, so root can use it in a directory that another user could redirect.
+   * followed. Unlike {@link #isOwn}, it creates no temporary file, so root can use it in a
+   * directory that another user could redirect.
    */
   public static boolean isForeign(Path file) throws IOException {
     Path self = Path.of("/proc/self");

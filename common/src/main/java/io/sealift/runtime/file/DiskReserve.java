@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Checks a disk's free space against a reserve that writers must leave free, so that other programs can continue to work. Thread-safe.
+/**
+ * Checks a disk's free space against a reserve that writers must leave free, so that other programs
+ * can continue to work. Thread-safe.
  */
 public final class DiskReserve {
   private static final long MEBIBYTE = 1 << 20;

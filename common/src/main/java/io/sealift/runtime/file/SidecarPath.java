@@ -3,7 +3,10 @@ package io.sealift.runtime.file;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Builds the path of a working file next to a user's file, by appending a suffix to its name. If that comes close to the file system's limit of 255 bytes, the name is shortened and its hash is added.
+/**
+ * Builds the path of a working file next to a user's file, by appending a suffix to its name. If
+ * that comes close to the file system's limit of 255 bytes, the name is shortened and its hash is
+ * added.
  */
 public final class SidecarPath {
   private static final int MAX_NAME_BYTES = 255;

@@ -77,7 +77,9 @@ public final class TemporaryFile implements AutoCloseable {
     }
   }
 
-  /** Checks that the disk of a file that is being written still has free space. Also accepts the {@link #path} of a temporary file that has no name.
+  /**
+   * Checks that the disk of a file that is being written still has free space. Also accepts the
+   * {@link #path} of a temporary file that has no name.
    *
    * @throws IOException if less than 64 MiB are free
    */

@@ -16,7 +16,8 @@ import java.util.UUID;
 /** Tests whether a directory is writable. */
 public final class WriteProbe {
   /**
-   * The size of the test write. A smaller write could succeed on a full disk, because some file systems store tiny files in the inode.
+   * The size of the test write. A smaller write could succeed on a full disk, because some file
+   * systems store tiny files in the inode.
    */
   private static final int BYTES = 4096;
 

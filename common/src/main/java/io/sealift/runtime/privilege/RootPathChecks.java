@@ -57,8 +57,9 @@ public final class RootPathChecks {
 
   /**
    * The first component of a path that another user can change.
+   *
    * @param cause names that component and its flaw, such as "/srv belongs to bob"
- * @param resolved the whole path, with the links before that component resolved
+   * @param resolved the whole path, with the links before that component resolved
    */
   record Exposure(String cause, Path resolved) {}
 
@@ -210,7 +211,9 @@ public final class RootPathChecks {
           (boolean) fact.apply("isSymbolicLink"));
     }
 
-    /** Whether this is a link in {@code /proc/PID/fd}. The kernel resolves such a link directly to the open file, not through the path that {@code readlink} returns.
+    /**
+     * Whether this is a link in {@code /proc/PID/fd}. The kernel resolves such a link directly to
+     * the open file, not through the path that {@code readlink} returns.
      */
     boolean isDescriptor() {
       return DESCRIPTOR.matcher(path.toString()).matches();

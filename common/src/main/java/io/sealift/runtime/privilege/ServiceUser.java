@@ -53,7 +53,10 @@ public record ServiceUser(EffectiveUser user) {
     }
   }
 
-  /** Gives one of root's files, such as the settings, the service user's group and mode 0640. The services can then read the file, but not change it. */
+  /**
+   * Gives one of root's files, such as the settings, the service user's group and mode 0640. The
+   * services can then read the file, but not change it.
+   */
   public void grantRead(Path file) throws IOException {
     RootPathChecks.requireSafeLocation(file);
     Files.setAttribute(file, "unix:gid", user.groups().get(0));

@@ -23,7 +23,8 @@ public final class Subprocesses {
   /**
    * Prepares a program like {@code systemctl} or {@code stty}, with a minimal environment.
    *
-   * @throws IOException if the program is missing, or root would run one that another user can replace
+   * @throws IOException if the program is missing, or root would run one that another user can
+   *     replace
    */
   public static ProcessBuilder systemTool(List<String> command) throws IOException {
     return builder(
@@ -103,7 +104,10 @@ public final class Subprocesses {
     return trusted.isEmpty() ? USUAL_PATH : String.join(":", trusted);
   }
 
-  /** Returns how another user could tamper with this program or {@code PATH} directory, or empty if none can. Switches to root for the check, because root may later start the program even if this thread now acts as another user.
+  /**
+   * Returns how another user could tamper with this program or {@code PATH} directory, or empty if
+   * none can. Switches to root for the check, because root may later start the program even if this
+   * thread now acts as another user.
    */
   private static Optional<String> flaw(Path path) throws IOException {
     return EffectiveUser.asRoot(() -> RootPathChecks.whyUntrusted(path));

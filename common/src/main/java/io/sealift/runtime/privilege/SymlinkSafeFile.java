@@ -35,7 +35,10 @@ public final class SymlinkSafeFile implements Closeable {
     this.descriptor = descriptor;
   }
 
-  /** Opens a file, directory or socket for an API that takes a path instead of a stream. If another user could redirect root's access with a symbolic link, the result's path is that of the open descriptor in {@code /proc}.
+  /**
+   * Opens a file, directory or socket for an API that takes a path instead of a stream. If another
+   * user could redirect root's access with a symbolic link, the result's path is that of the open
+   * descriptor in {@code /proc}.
    *
    * @throws UntrustedPathException if root would follow a link that another user can change
    */
@@ -164,7 +167,8 @@ public final class SymlinkSafeFile implements Closeable {
    */
   private static final class Descriptors {
     /**
-     * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. O_PATH only pins the file, so opening it cannot block on a FIFO or activate a device.
+     * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. O_PATH only pins the file, so
+     * opening it cannot block on a FIFO or activate a device.
      */
     static final int ONLY_PATH = 010000000 | 02000000;
 

@@ -8,7 +8,8 @@ import java.time.Duration;
  */
 public enum Backoff {
   /**
-   * Backoff for polling something that is ready soon: a lock, a process on this machine, or a change that Kafka has accepted but does not show yet.
+   * Backoff for polling something that is ready soon: a lock, a process on this machine, or a
+   * change that Kafka has accepted but does not show yet.
    */
   NEARBY(Duration.ofMillis(5), Duration.ofMillis(100)),
 
@@ -22,7 +23,8 @@ public enum Backoff {
   CONNECTION(Duration.ofMillis(250), Duration.ofSeconds(2)),
 
   /**
-   * Backoff after Kafka has denied access to this process. Its pauses are longer than for a lost connection, because a denial can last for months, as for a removed region.
+   * Backoff after Kafka has denied access to this process. Its pauses are longer than for a lost
+   * connection, because a denial can last for months, as for a removed region.
    */
   REFUSAL(Duration.ofMillis(250), Duration.ofSeconds(8)),
   /**
@@ -38,7 +40,8 @@ public enum Backoff {
   TASK(Duration.ofMillis(500), Duration.ofSeconds(16)),
 
   /**
-   * Backoff for a task that cannot run until Sealift is upgraded. That can take weeks, and each try ends the idle mode in which a site saves traffic.
+   * Backoff for a task that cannot run until Sealift is upgraded. That can take weeks, and each try
+   * ends the idle mode in which a site saves traffic.
    */
   UPGRADE(Duration.ofSeconds(2), Duration.ofHours(1)),
   /** Backoff for resending a site's whole view, with long pauses to spare a slow link. */
@@ -46,7 +49,9 @@ public enum Backoff {
   /** Backoff for retrying a failed backup, or resending an unanswered backup message. */
   BACKUP(Duration.ofSeconds(20), Duration.ofHours(1)),
   /**
-   * Backoff for retrying a failed run of {@code image follow} on a host. The retry happens at the next tick of a five-minute timer, so the pause is capped at 54 minutes to keep the total wait below an hour.
+   * Backoff for retrying a failed run of {@code image follow} on a host. The retry happens at the
+   * next tick of a five-minute timer, so the pause is capped at 54 minutes to keep the total wait
+   * below an hour.
    */
   FOLLOW(Duration.ofMinutes(9), Duration.ofMinutes(54)),
   /** Backoff for retrying a repair from the same source. */

@@ -19,7 +19,10 @@ public final class InterruptibleWaits {
     return new FailureException(FailureCode.AGENT_STOPPING, "the agent stops", cause);
   }
 
-  /** A blocking wait with a timeout, such as for a lock. It is called repeatedly, and the stop signal is checked between the calls. */
+  /**
+   * A blocking wait with a timeout, such as for a lock. It is called repeatedly, and the stop
+   * signal is checked between the calls.
+   */
   @FunctionalInterface
   public interface Event {
     /** Waits for at most this many milliseconds. Returns whether the event has happened. */

@@ -16,7 +16,10 @@ public @interface MetricDescription {
   /** The unit of the value; empty for a count. */
   String unit() default "";
 
-  /** The metric's tag names, separated by semicolons, each with its values if they are fixed: {@code "region; state: free, busy"}. */
+  /**
+   * The metric's tag names, separated by semicolons, each with its values if they are fixed: {@code
+   * "region; state: free, busy"}.
+   */
   String tags() default "";
 
   String meaning();

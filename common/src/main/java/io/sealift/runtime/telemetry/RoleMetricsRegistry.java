@@ -60,7 +60,10 @@ public final class RoleMetricsRegistry implements AutoCloseable {
     registry.close();
   }
 
-  /** Adds the common tags to Sealift's own metrics, and the histogram buckets to its timers. Leaves the metrics of libraries unchanged. */
+  /**
+   * Adds the common tags to Sealift's own metrics, and the histogram buckets to its timers. Leaves
+   * the metrics of libraries unchanged.
+   */
   private final class OwnMeters implements MeterFilter {
     @Override
     public Meter.Id map(Meter.Id id) {

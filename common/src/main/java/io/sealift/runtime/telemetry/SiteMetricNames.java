@@ -2,7 +2,9 @@ package io.sealift.runtime.telemetry;
 
 import static io.sealift.runtime.telemetry.MetricDescription.Kind.GAUGE;
 
-/** The names of the per-site metrics, such as how far a site lags behind its replication rules. Coordinators export them, so they also cover sites behind NAT, which Prometheus cannot scrape.
+/**
+ * The names of the per-site metrics, such as how far a site lags behind its replication rules.
+ * Coordinators export them, so they also cover sites behind NAT, which Prometheus cannot scrape.
  */
 public final class SiteMetricNames {
   @MetricDescription(

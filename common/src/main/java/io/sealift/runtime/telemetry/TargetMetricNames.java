@@ -3,7 +3,10 @@ package io.sealift.runtime.telemetry;
 import static io.sealift.runtime.telemetry.MetricDescription.Kind.GAUGE;
 import static io.sealift.runtime.telemetry.MetricDescription.Kind.TIMER;
 
-/** The names of the metrics that describe targets (a job's copy in one region), such as their size and copied bytes. */
+/**
+ * The names of the metrics that describe targets (a job's copy in one region), such as their size
+ * and copied bytes.
+ */
 public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,

@@ -44,7 +44,9 @@ public record CertificateAuthority(TlsCertificate self) {
         .selfSigned(now, valid);
   }
 
-  /** Creates a key pair, and signs a certificate for it that is valid for both TLS servers and TLS clients.
+  /**
+   * Creates a key pair, and signs a certificate for it that is valid for both TLS servers and TLS
+   * clients.
    *
    * @param commonName the role's name
    * @param hosts names and IP addresses of the role

@@ -110,9 +110,12 @@ public final class CertificateDirectory {
     role.write(authority().issue(commonName, hosts, now, valid));
   }
 
-  /** Creates a role's key and certificate, unless the role already has a certificate from the current authority that covers these hosts.
- * @param name the name of the role's subdirectory
- * @param commonName the certificate's CN
+  /**
+   * Creates a role's key and certificate, unless the role already has a certificate from the
+   * current authority that covers these hosts.
+   *
+   * @param name the name of the role's subdirectory
+   * @param commonName the certificate's CN
    */
   public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
     RoleCertificateFiles role = role(name);

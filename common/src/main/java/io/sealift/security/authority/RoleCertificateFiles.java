@@ -119,7 +119,10 @@ public record RoleCertificateFiles(Path directory) {
     AtomicFile.writePrivate(directory.resolve(BOTH), key + certificate);
   }
 
-  /** Writes the CA certificates that this role trusts to its {@code ca.pem}. Returns false if the file already had exactly this content. */
+  /**
+   * Writes the CA certificates that this role trusts to its {@code ca.pem}. Returns false if the
+   * file already had exactly this content.
+   */
   public boolean trust(List<X509Certificate> authorities) throws IOException {
     Path file = directory.resolve(AUTHORITIES);
     String wanted = Pem.of(authorities);

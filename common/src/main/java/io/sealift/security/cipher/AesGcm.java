@@ -7,7 +7,10 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Encrypts and decrypts small byte arrays with AES-256-GCM in a single call. The authentication tag is appended to the ciphertext. */
+/**
+ * Encrypts and decrypts small byte arrays with AES-256-GCM in a single call. The authentication tag
+ * is appended to the ciphertext.
+ */
 public final class AesGcm {
   public static final int NONCE_LENGTH = 12;
   public static final int TAG_LENGTH = 16;
@@ -22,7 +25,9 @@ public final class AesGcm {
     }
   }
 
-  /** Verifies and decrypts the ciphertext and tag that start at {@code offset} in {@code sealed}. Empty if they were altered, or encrypted with another key or other associated data.
+  /**
+   * Verifies and decrypts the ciphertext and tag that start at {@code offset} in {@code sealed}.
+   * Empty if they were altered, or encrypted with another key or other associated data.
    */
   public static Optional<byte[]> open(
       byte[] key, byte[] nonce, byte[] associatedData, byte[] sealed, int offset) {

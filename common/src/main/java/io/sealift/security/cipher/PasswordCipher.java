@@ -91,7 +91,10 @@ public final class PasswordCipher {
         : Optional.empty();
   }
 
-  /** Whether a newer Sealift release encrypted these bytes, judging by their version field. To rule out a corrupt field, tries to decrypt them as the current version, and returns false if one of the passwords works.
+  /**
+   * Whether a newer Sealift release encrypted these bytes, judging by their version field. To rule
+   * out a corrupt field, tries to decrypt them as the current version, and returns false if one of
+   * the passwords works.
    */
   public static boolean isNewer(byte[] sealed, List<String> passwords) {
     int version = sealed.length < OVERHEAD ? 0 : ByteBuffer.wrap(sealed).getInt();

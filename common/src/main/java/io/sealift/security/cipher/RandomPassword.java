@@ -7,8 +7,8 @@ import java.util.Base64;
  * A password of 32 random bytes that this process has generated. It cannot be guessed, so a {@link
  * PasswordCipher} does not stretch it.
  *
- * <p>There is deliberately no way to create an instance from a string, because a password that looks random may still be one
- * that a person chose. Immutable.
+ * <p>There is deliberately no way to create an instance from a string, because a password that
+ * looks random may still be one that a person chose. Immutable.
  */
 public final class RandomPassword {
   private static final int LENGTH = 32;

@@ -49,8 +49,12 @@ public final class TransferCipher implements AutoCloseable {
     return new TransferCipher(key, FROM_AGENT, FROM_CLIENT);
   }
 
-  /** Encrypts the first {@code length} bytes of {@code plain} as the next message. Writes the ciphertext and then the tag into {@code sealed} at {@code offset}.
- * @param associated data that is authenticated but not encrypted */
+  /**
+   * Encrypts the first {@code length} bytes of {@code plain} as the next message. Writes the
+   * ciphertext and then the tag into {@code sealed} at {@code offset}.
+   *
+   * @param associated data that is authenticated but not encrypted
+   */
   public void seal(byte[] associated, byte[] plain, int length, byte[] sealed, int offset) {
     cipher.begin(nonce(sending, sent++), associated);
     cipher.seal(plain, 0, length, sealed, offset);

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 public record PublisherKey(String fingerprint, String key, Optional<String> name) {
   private static final int MAX_NAME = 100;
 
-  /** Matches a line of a {@code .pub} or allowed-signers file. The groups are the optional signer name, the key type, the base64 key and the comment. The key starts with {@code AAAA}, the zero bytes of its first length field.
+  /**
+   * Matches a line of a {@code .pub} or allowed-signers file. The groups are the optional signer
+   * name, the key type, the base64 key and the comment. The key starts with {@code AAAA}, the zero
+   * bytes of its first length field.
    */
   private static final Pattern LINE =
       Pattern.compile("(?:(.*?)\\s)??((?:sk-)?(?:ssh|ecdsa)-\\S+)\\s+(AAAA\\S+)(.*)");

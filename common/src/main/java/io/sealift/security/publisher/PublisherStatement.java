@@ -23,7 +23,9 @@ public record PublisherStatement(AccountId owner, String name, int version, Buil
         .map(build -> new PublisherStatement(image.owner(), image.name(), image.version(), build));
   }
 
-  /** Returns the line that is signed, without its line feed: {@code sealift/1/image name=acme/web version=7 digest=…}. Different statements never produce the same line.
+  /**
+   * Returns the line that is signed, without its line feed: {@code sealift/1/image name=acme/web
+   * version=7 digest=…}. Different statements never produce the same line.
    */
   public String text() {
     Build normal = build.normalized();

@@ -49,7 +49,8 @@ final class SshSignatureVerifiers {
 
   private SshSignatureVerifiers() {}
 
-  /** Parses a public key in SSH's wire format, and returns a verifier for its signatures.
+  /**
+   * Parses a public key in SSH's wire format, and returns a verifier for its signatures.
    *
    * @throws IllegalArgumentException if it is malformed, weak, or not an Ed25519, ECDSA or RSA key
    */

@@ -19,7 +19,10 @@ public final class Acs3Signature {
 
   private Acs3Signature() {}
 
-  /** Returns the normalized text that the signature covers: method, path, sorted query, the headers named in {@code signedHeaders}, and the body's hash. The request must carry that hash in the header {@code x-acs-content-sha256}.
+  /**
+   * Returns the normalized text that the signature covers: method, path, sorted query, the headers
+   * named in {@code signedHeaders}, and the body's hash. The request must carry that hash in the
+   * header {@code x-acs-content-sha256}.
    */
   public static String canonicalRequest(SignedRequest request, List<String> signedHeaders) {
     TreeSet<String> names = new TreeSet<>(signedHeaders);

@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
  * The token of a signed-in browser. Its text is {@code sealift-session1.<access key id>.<session
  * id>.<beginning>.<expiry>.<signature>}, with times in epoch seconds. The signature covers {@code
  * SEALIFT-SESSION-V1} and these four fields, joined by line feeds. It is an HMAC-SHA256 with the
- * access key's secret, like that of a {@link BearerToken}, but the different first line keeps one kind of token from passing as the other.
- * The token is valid only together with {@link #pageSecret}. It must not be logged.
+ * access key's secret, like that of a {@link BearerToken}, but the different first line keeps one
+ * kind of token from passing as the other. The token is valid only together with {@link
+ * #pageSecret}. It must not be logged.
  *
  * @param sessionId stays the same when the token is renewed; signing out ends the session with this
  *     id
@@ -74,8 +75,11 @@ public record SessionToken(
         secret, "SEALIFT-PAGE-V1", accessKeyId, sessionId, String.valueOf(begun.getEpochSecond()));
   }
 
-  /** Whether {@code given} equals this session's {@link #pageSecret}. Compares in constant time.
- * @param secret the secret of the session's access key */
+  /**
+   * Whether {@code given} equals this session's {@link #pageSecret}. Compares in constant time.
+   *
+   * @param secret the secret of the session's access key
+   */
   public boolean hasPageSecret(String secret, String given) {
     return Hashes.equal(pageSecret(secret), given);
   }

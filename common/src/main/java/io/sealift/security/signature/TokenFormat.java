@@ -6,8 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Formats, parses and signs one kind of token. The text is a prefix, the fields and the
- * signature, joined by dots. The signature is an HMAC-SHA256 of the purpose and the fields, where the purpose is a constant for each kind, so that a token cannot pass as another kind. Times are in epoch seconds. Thread-safe.
+ * Formats, parses and signs one kind of token. The text is a prefix, the fields and the signature,
+ * joined by dots. The signature is an HMAC-SHA256 of the purpose and the fields, where the purpose
+ * is a constant for each kind, so that a token cannot pass as another kind. Times are in epoch
+ * seconds. Thread-safe.
  */
 final class TokenFormat {
   static final String KEY_ID = "[\\x21-\\x7e]{1,128}";
@@ -18,10 +20,12 @@ final class TokenFormat {
   private final String purpose;
   private final Pattern form;
 
-  /** Defines a token format.
- * @param prefix the start of the token's text, such as {@code sealift1}
- * @param purpose the first line of the signed text, such as {@code SEALIFT-TOKEN-V1}
- * @param fields a regular expression without capturing groups for each field
+  /**
+   * Defines a token format.
+   *
+   * @param prefix the start of the token's text, such as {@code sealift1}
+   * @param purpose the first line of the signed text, such as {@code SEALIFT-TOKEN-V1}
+   * @param fields a regular expression without capturing groups for each field
    */
   TokenFormat(String prefix, String purpose, String... fields) {
     this.prefix = prefix;

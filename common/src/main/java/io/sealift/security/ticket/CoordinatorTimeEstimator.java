@@ -7,7 +7,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Estimates the current time on the coordinators' clocks, because an agent's own clock may be wrong. It adds the elapsed monotonic time to the last time that a coordinator announced. Thread-safe.
+/**
+ * Estimates the current time on the coordinators' clocks, because an agent's own clock may be
+ * wrong. It adds the elapsed monotonic time to the last time that a coordinator announced.
+ * Thread-safe.
  */
 public final class CoordinatorTimeEstimator {
   private final InstantSource wallClock;
@@ -16,7 +19,9 @@ public final class CoordinatorTimeEstimator {
   private Instant heardAt;
   private volatile boolean isLive;
 
-  /** The size of a recent jump of the coordinator's clock that the engine has not accepted yet, as of the last announcement. Positive for a forward jump, and normally zero.
+  /**
+   * The size of a recent jump of the coordinator's clock that the engine has not accepted yet, as
+   * of the last announcement. Positive for a forward jump, and normally zero.
    */
   private Duration unconfirmed = Duration.ZERO;
 
@@ -96,7 +101,8 @@ public final class CoordinatorTimeEstimator {
 
   /**
    * Returns an upper estimate of the current time, for starting a period that must not end early.
-   * This is the coordinators' time. If their clock has recently jumped back, the jump is added again, because it may be an error.
+   * This is the coordinators' time. If their clock has recently jumped back, the jump is added
+   * again, because it may be an error.
    */
   public synchronized Instant latest() {
     return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
@@ -104,8 +110,8 @@ public final class CoordinatorTimeEstimator {
 
   /**
    * Returns a lower bound of the current time, for actions that cannot be undone: the minimum of
-   * the local clock, the coordinators' clock and that clock without its recent jumps. Returns the epoch
-   * until a coordinator has announced its time.
+   * the local clock, the coordinators' clock and that clock without its recent jumps. Returns the
+   * epoch until a coordinator has announced its time.
    */
   public synchronized Instant lowerBound() {
     return isLive

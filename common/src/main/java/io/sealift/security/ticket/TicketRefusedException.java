@@ -12,7 +12,9 @@ public final class TicketRefusedException extends Exception {
     super(reason);
   }
 
-  /** Creates the exception for a correctly signed ticket that only a newer Sealift release can use. */
+  /**
+   * Creates the exception for a correctly signed ticket that only a newer Sealift release can use.
+   */
   TicketRefusedException(NewerReleaseException newer) {
     super("ticket " + newer.getMessage(), newer);
   }

@@ -60,7 +60,9 @@ public final class TicketSigner {
     byte[] unused = Ed25519.sign(keyPair.getPrivate(), new byte[0]);
   }
 
-  /** Returns the message that tells agents this signer's public key and current time. Agents accept its tickets only after receiving it. The caller must publish it regularly.
+  /**
+   * Returns the message that tells agents this signer's public key and current time. Agents accept
+   * its tickets only after receiving it. The caller must publish it regularly.
    */
   public DirectiveMessage.TicketKey announcement() {
     String key = Ed25519.encode(keyPair.getPublic());

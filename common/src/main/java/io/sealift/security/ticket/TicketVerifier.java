@@ -31,7 +31,9 @@ public final class TicketVerifier {
    */
   public static final Duration MOST_VALIDITY = Duration.ofHours(1);
 
-  /** The largest accepted difference between a coordinator's clock and this machine's. It prevents overflows in time arithmetic, yet tolerates a clock that was reset to 1970.
+  /**
+   * The largest accepted difference between a coordinator's clock and this machine's. It prevents
+   * overflows in time arithmetic, yet tolerates a clock that was reset to 1970.
    */
   private static final Duration MOST_AHEAD = Duration.ofDays(365 * 200);
 
@@ -43,8 +45,11 @@ public final class TicketVerifier {
   private final InstantSource clock;
   private volatile Runnable observer = () -> {};
 
-  /** Creates a verifier that refuses all tickets until {@link #trust} is called.
- * @param clock a monotonic clock, because each signer's time is kept as an offset from it */
+  /**
+   * Creates a verifier that refuses all tickets until {@link #trust} is called.
+   *
+   * @param clock a monotonic clock, because each signer's time is kept as an offset from it
+   */
   public TicketVerifier(InstantSource clock) {
     this.clock = clock;
   }
@@ -53,7 +58,8 @@ public final class TicketVerifier {
    * Trusts tickets of this key from now on. The coordinator's previous key is no longer trusted.
    *
    * @param age how long ago the key was announced
-   * @throws IllegalArgumentException if the key is not valid, or the announced time is more than 200 years from this machine's clock
+   * @throws IllegalArgumentException if the key is not valid, or the announced time is more than
+   *     200 years from this machine's clock
    */
   public void trust(DirectiveMessage.TicketKey announced, Duration age) {
     Duration ahead = Duration.between(clock.instant(), announced.at()).plus(age);
@@ -84,7 +90,10 @@ public final class TicketVerifier {
     withdrawn.remove(right);
   }
 
-  /** Whether the signing key id at the start of the ticket is that of a trusted coordinator. Does not check the signature. */
+  /**
+   * Whether the signing key id at the start of the ticket is that of a trusted coordinator. Does
+   * not check the signature.
+   */
   public boolean knowsSignerOf(String ticket) {
     return signer(ticket).isPresent();
   }

@@ -22,12 +22,17 @@ import java.util.Set;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface TransferTicket {
-  /** The region of the agents to which the ticket is presented. Agents of other regions refuse it. */
+  /**
+   * The region of the agents to which the ticket is presented. Agents of other regions refuse it.
+   */
   RegionId region();
 
   Instant expires();
 
-  /** What the ticket depends on, such as the user's access key, the image and its encryption key. Agents refuse the ticket once one of them is revoked, even before it expires. */
+  /**
+   * What the ticket depends on, such as the user's access key, the image and its encryption key.
+   * Agents refuse the ticket once one of them is revoked, even before it expires.
+   */
   default Set<AccessRight> rights() {
     return Set.of();
   }
@@ -59,7 +64,8 @@ public sealed interface TransferTicket {
   record PatchBase(SnapshotId atTarget, Optional<SnapshotId> atSource) {}
 
   /**
-   * Allows the agents of the region {@code target} to receive the snapshot's data key. The source encrypts the data key to the requesting agent's public key.
+   * Allows the agents of the region {@code target} to receive the snapshot's data key. The source
+   * encrypts the data key to the requesting agent's public key.
    */
   record Grant(
       CopyJobId jobId, RegionId region, RegionId target, SnapshotId snapshotId, Instant expires)

@@ -27,10 +27,11 @@ public final class CertificateExpiry {
     return (end.isAfter(now) ? "expires on " : "expired on ") + ReadableTime.utc(end);
   }
 
-  /** Checks that a certificate has not expired.
- * @param file the certificate's file, only for the error message
- * @param end the certificate's expiry time
+  /**
+   * Checks that a certificate has not expired.
    *
+   * @param file the certificate's file, only for the error message
+   * @param end the certificate's expiry time
    * @throws IOException if it has expired; the message says how to get a new one
    */
   public static void requireValid(Path file, Instant end, Instant now) throws IOException {

@@ -6,7 +6,10 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Provides a process's TLS certificate from a PEM file, and picks up a replaced file without a restart. Thread-safe. */
+/**
+ * Provides a process's TLS certificate from a PEM file, and picks up a replaced file without a
+ * restart. Thread-safe.
+ */
 public final class ReloadingCertificate {
   private final Path file;
   private volatile X509Certificate last;

@@ -13,7 +13,10 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.TrustManagerFactorySpi;
 import org.jspecify.annotations.Nullable;
 
-/** A security provider that makes {@link SystemTrustStore} Java's default source of CA certificates, for libraries such as Kafka's clients and the AWS SDK. It does not affect a library that is configured with its own trust store.
+/**
+ * A security provider that makes {@link SystemTrustStore} Java's default source of CA certificates,
+ * for libraries such as Kafka's clients and the AWS SDK. It does not affect a library that is
+ * configured with its own trust store.
  */
 public final class SystemTrustProvider extends Provider {
   private static final long serialVersionUID = 1;

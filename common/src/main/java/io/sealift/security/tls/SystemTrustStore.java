@@ -107,7 +107,9 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
     return all.stream().distinct().toList();
   }
 
-  /** Returns only those CA certificates of the bundle that contain an issuer name of this chain. This is tried first, because parsing the whole bundle would slow down short commands.
+  /**
+   * Returns only those CA certificates of the bundle that contain an issuer name of this chain.
+   * This is tried first, because parsing the whole bundle would slow down short commands.
    */
   private List<X509Certificate> issuersOf(List<X509Certificate> chain) throws IOException {
     List<String> names =

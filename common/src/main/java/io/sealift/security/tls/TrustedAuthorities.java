@@ -11,7 +11,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Creates TLS client contexts that trust only the given CA certificates, instead of the system's. */
+/**
+ * Creates TLS client contexts that trust only the given CA certificates, instead of the system's.
+ */
 public final class TrustedAuthorities {
   private TrustedAuthorities() {}
 

@@ -15,11 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps the Kafka ACLs of the accounts' producers in sync with their access keys. Kafka checks the ACLs on each request, so deleting them locks a producer out, and its client certificate need not be revoked. Used by one thread at a time.
+ * Keeps the Kafka ACLs of the accounts' producers in sync with their access keys. Kafka checks the
+ * ACLs on each request, so deleting them locks a producer out, and its client certificate need not
+ * be revoked. Used by one thread at a time.
  */
 final class ProducerAclReconciler {
   /**
-   * How often topics and ACLs are provisioned even without a change, to recreate an account's event topic that someone has deleted. The engine stalls while it cannot write to that topic.
+   * How often topics and ACLs are provisioned even without a change, to recreate an account's event
+   * topic that someone has deleted. The engine stalls while it cannot write to that topic.
    */
   private static final Duration RECHECK = Duration.ofSeconds(30);
 
@@ -53,7 +56,10 @@ final class ProducerAclReconciler {
     }
   }
 
-  /** Returns the Kafka access that should exist: one Kafka user for each enabled, unexpired access key of a producer. Keys from a restored backup are disabled until the restore is confirmed, so they are left out too.
+  /**
+   * Returns the Kafka access that should exist: one Kafka user for each enabled, unexpired access
+   * key of a producer. Keys from a restored backup are disabled until the restore is confirmed, so
+   * they are left out too.
    */
   static AccountKafkaAccess wanted(ClusterState state, Instant now) {
     Map<String, AccountId> users = new HashMap<>();

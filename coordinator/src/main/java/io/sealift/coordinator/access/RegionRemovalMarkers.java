@@ -35,7 +35,10 @@ public record RegionRemovalMarkers(Path directory) {
         .toList();
   }
 
-  /** Returns a record for each removal that has a marker file, followed by a default record for each region in {@code configured}. A region can appear in both parts. */
+  /**
+   * Returns a record for each removal that has a marker file, followed by a default record for each
+   * region in {@code configured}. A region can appear in both parts.
+   */
   public List<Region> withConfigured(Set<RegionId> configured) throws IOException {
     return Stream.concat(read().stream(), configured.stream().sorted().map(Region::configured))
         .toList();

@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Reads and writes the file with the first administrator's access key. The file has mode 0600, and lines such as {@code SEALIFT_ACCESS_KEY_ID=…}. A missing file is created with a random key.
+/**
+ * Reads and writes the file with the first administrator's access key. The file has mode 0600, and
+ * lines such as {@code SEALIFT_ACCESS_KEY_ID=…}. A missing file is created with a random key.
  */
 public final class AccessKeyFile {
   public static final String ID = "SEALIFT_ACCESS_KEY_ID";

@@ -250,7 +250,8 @@ public final class AccessKeyRestrictions {
 
   /**
    * Checks that the caller's scope covers an import's region, image name and base image. The base
-   * image is checked because the upload skips blocks that the base has, which tells the caller about the base's content.
+   * image is checked because the upload skips blocks that the base has, which tells the caller
+   * about the base's content.
    *
    * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
    */
@@ -272,7 +273,9 @@ public final class AccessKeyRestrictions {
         caller, scope -> request.baseId().flatMap(state::image).map(caller::covers).orElse(true));
   }
 
-  /** Refuses to create an access key that expires later than the caller's own. Scopes need no such comparison, because a scoped key cannot create keys at all.
+  /**
+   * Refuses to create an access key that expires later than the caller's own. Scopes need no such
+   * comparison, because a scoped key cannot create keys at all.
    *
    * @throws RefusedException with {@code NOT_PERMITTED} if the new key would expire later
    */

@@ -54,7 +54,10 @@ public final class AccessKeyUseTracker {
         .anyMatch(key -> key.id().equals(accessKeyId) && key.readsIn(region));
   }
 
-  /** Returns when the access key was last used, or empty if never. Not every use is recorded, so the result can be up to {@link AccessKeyUse#PRECISION} too early. */
+  /**
+   * Returns when the access key was last used, or empty if never. Not every use is recorded, so the
+   * result can be up to {@link AccessKeyUse#PRECISION} too early.
+   */
   public Optional<Instant> of(ClusterState state, String accessKeyId) {
     return Optional.ofNullable(unrecorded.get(accessKeyId))
         .filter(at -> state.accessKeys().isNewUse(accessKeyId, at))

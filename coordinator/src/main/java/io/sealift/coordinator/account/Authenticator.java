@@ -210,9 +210,10 @@ public final class Authenticator {
     AccessKeyRestrictions.requireAction(caller, action, now);
   }
 
-  /** Checks that the scope of the caller's access key covers the objects named in a request's URL.
- * @param path the URL's path parameters, by name
+  /**
+   * Checks that the scope of the caller's access key covers the objects named in a request's URL.
    *
+   * @param path the URL's path parameters, by name
    * @throws RefusedException with {@code NOT_FOUND} for an object outside the scope
    */
   public void authorize(CallerIdentity caller, Map<String, String> path) {

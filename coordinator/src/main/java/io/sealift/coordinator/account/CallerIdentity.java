@@ -74,7 +74,10 @@ public record CallerIdentity(
         .orElse(wanted);
   }
 
-  /** Whether the scope of the caller's access key includes this image. True for a key without a scope. */
+  /**
+   * Whether the scope of the caller's access key includes this image. True for a key without a
+   * scope.
+   */
   public boolean covers(Image image) {
     return scope.isEmpty() || scope.get().covers(account, image);
   }

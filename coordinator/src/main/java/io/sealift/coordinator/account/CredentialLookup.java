@@ -32,8 +32,13 @@ final class CredentialLookup {
 
   /** A key with its unsealed secret. The identity is empty if the key is disabled or unknown. */
   record Credential(Optional<CallerIdentity> identity, Status status, String secret) {
-    /** Returns the caller's identity if the access key is enabled and the signature matches, and otherwise refuses the request. An unknown key, a disabled key and a wrong signature get the same message, so that nobody can probe for keys. A suspension is revealed only after a correct signature.
- * @param field the request field that the refusal names
+    /**
+     * Returns the caller's identity if the access key is enabled and the signature matches, and
+     * otherwise refuses the request. An unknown key, a disabled key and a wrong signature get the
+     * same message, so that nobody can probe for keys. A suspension is revealed only after a
+     * correct signature.
+     *
+     * @param field the request field that the refusal names
      */
     CallerIdentity require(boolean matches, String field) {
       if (status == Status.UNKNOWN) {
@@ -63,7 +68,10 @@ final class CredentialLookup {
         new SealedCredential(Optional.empty(), Status.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
   }
 
-  /** Looks up an access key. It leaves the secret encrypted, and so is fast enough for the cluster state's lock. An unknown id gets a dummy key, so that the response time does not reveal which keys exist.
+  /**
+   * Looks up an access key. It leaves the secret encrypted, and so is fast enough for the cluster
+   * state's lock. An unknown id gets a dummy key, so that the response time does not reveal which
+   * keys exist.
    */
   SealedCredential find(ClusterState state, String accessKeyId) {
     return state

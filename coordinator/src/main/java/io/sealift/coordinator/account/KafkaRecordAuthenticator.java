@@ -17,8 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks the signatures of records on {@code sealift.copy-requests}. A signature stays valid for a day, because the record waits in Kafka while no engine runs. There is no replay check here, because a replayed request has the same idempotency token, and so creates no second job.
- * Safe for use by many threads, if each thread passes its own state.
+ * Checks the signatures of records on {@code sealift.copy-requests}. A signature stays valid for a
+ * day, because the record waits in Kafka while no engine runs. There is no replay check here,
+ * because a replayed request has the same idempotency token, and so creates no second job. Safe for
+ * use by many threads, if each thread passes its own state.
  */
 public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator {
   /** The largest accepted age of a record. */

@@ -133,7 +133,10 @@ public final class NonceCache {
     return null;
   }
 
-  /** Whether the account may cache another nonce. It must hold fewer than twice the number of free places, which limits it to two thirds of the capacity that other accounts do not use. */
+  /**
+   * Whether the account may cache another nonce. It must hold fewer than twice the number of free
+   * places, which limits it to two thirds of the capacity that other accounts do not use.
+   */
   private boolean hasRoom(String account) {
     return counts.values().stream().mapToInt(each -> each.getOrDefault(account, 0)).sum()
         < 2 * places.available();

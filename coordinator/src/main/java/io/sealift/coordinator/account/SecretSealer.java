@@ -53,9 +53,11 @@ public final class SecretSealer {
                 .split("\\R", -1)));
   }
 
-  /** Creates a sealer from the lines of a key file, one key per line. With no lines, it can neither seal nor unseal.
- * @param keyFile only for error messages; it is not read
+  /**
+   * Creates a sealer from the lines of a key file, one key per line. With no lines, it can neither
+   * seal nor unseal.
    *
+   * @param keyFile only for error messages; it is not read
    * @throws IOException if a line is not 32 bytes in base64
    */
   public static SecretSealer of(Path keyFile, List<String> lines) throws IOException {
@@ -85,7 +87,9 @@ public final class SecretSealer {
     return Base64.getEncoder().encodeToString(key) + "\n";
   }
 
-  /** Returns the signer of the records that coordinators vouch for, such as the image descriptions that hosts verify. Its Ed25519 keys are derived from this sealer's keys.
+  /**
+   * Returns the signer of the records that coordinators vouch for, such as the image descriptions
+   * that hosts verify. Its Ed25519 keys are derived from this sealer's keys.
    */
   public TextSigner signer() {
     return new TextSigner(keys.stream().map(SecretKey::getEncoded).toList());

@@ -47,14 +47,19 @@ public final class SessionAuthenticator {
     this.log = log;
   }
 
-  /** Creates a session's first token from the access key that a user has entered, without checking that key. Pass the token to {@link #signIn}, which fails if the secret was wrong.
+  /**
+   * Creates a session's first token from the access key that a user has entered, without checking
+   * that key. Pass the token to {@link #signIn}, which fails if the secret was wrong.
    */
   public static SessionToken claim(AccessKey given, String sessionId, Instant now) {
     Instant begun = now.truncatedTo(ChronoUnit.SECONDS);
     return SessionToken.of(given, sessionId, begun, begun.plus(VALIDITY));
   }
 
-  /** Verifies the access key that a user has entered, by checking the token from {@link #claim} against the stored secret. The check takes equally long for an unknown key and for a wrong secret.
+  /**
+   * Verifies the access key that a user has entered, by checking the token from {@link #claim}
+   * against the stored secret. The check takes equally long for an unknown key and for a wrong
+   * secret.
    *
    * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code
    *     DISABLED_ACCESS_KEY} or {@code SUSPENDED_ACCESS_KEY}
@@ -125,7 +130,8 @@ public final class SessionAuthenticator {
 
   /**
    * Returns the secret that the console's JavaScript must send with each request in addition to the
-   * session cookie, like a CSRF token. Does not verify the session token, so the caller must have authenticated it.
+   * session cookie, like a CSRF token. Does not verify the session token, so the caller must have
+   * authenticated it.
    */
   public String pageSecret(SessionToken token) {
     return token.pageSecret(credentials.read(view, token.accessKeyId()).secret());
@@ -170,7 +176,10 @@ public final class SessionAuthenticator {
         RefusalReason.UNAUTHENTICATED, "cookie", "the session is invalid or has ended");
   }
 
-  /** Returns the session's token with a later expiry. Empty if the token is not yet close to expiring, or already lasts as long as {@link #LONGEST} allows. Does not verify the token, so the caller must have authenticated it.
+  /**
+   * Returns the session's token with a later expiry. Empty if the token is not yet close to
+   * expiring, or already lasts as long as {@link #LONGEST} allows. Does not verify the token, so
+   * the caller must have authenticated it.
    */
   public Optional<SessionToken> renewed(SessionToken token, Instant now) {
     Instant most = token.begun().plus(LONGEST);
@@ -182,7 +191,10 @@ public final class SessionAuthenticator {
         : Optional.empty();
   }
 
-  /** Ends the session at all coordinators, by publishing its id as a used nonce. The result is false if the session had already been ended. */
+  /**
+   * Ends the session at all coordinators, by publishing its id as a used nonce. The result is false
+   * if the session had already been ended.
+   */
   public CompletionStage<Boolean> end(SessionToken token, Instant now) {
     Instant forgotten = now.plus(VALIDITY).plus(CLOCKS_DIFFER);
     nonces.use(token.accessKeyId(), END + token.sessionId(), forgotten, now);

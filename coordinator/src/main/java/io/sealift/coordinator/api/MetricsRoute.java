@@ -38,7 +38,10 @@ final class MetricsRoute {
     return routes.openLater(ApiRoute.get("/metrics", String.class), call -> shared(last, scrape));
   }
 
-  /** Runs a metrics scrape, or shares the result of the one in {@code last} if that is still running. Parallel scrapes would replace each other's gauges and fail. Waiting requests hold no thread, so scrapers cannot exhaust the API's workers.
+  /**
+   * Runs a metrics scrape, or shares the result of the one in {@code last} if that is still
+   * running. Parallel scrapes would replace each other's gauges and fail. Waiting requests hold no
+   * thread, so scrapers cannot exhaust the API's workers.
    */
   private static CompletableFuture<Response> shared(
       AtomicReference<CompletableFuture<Response>> last, Supplier<Response> scrape) {

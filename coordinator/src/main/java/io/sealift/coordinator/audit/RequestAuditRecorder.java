@@ -54,7 +54,10 @@ public final class RequestAuditRecorder {
     return action;
   }
 
-  /** Marks the request as one that changes something or uses a key. Unlike an ordinary read, such a request is audited even if it succeeds. */
+  /**
+   * Marks the request as one that changes something or uses a key. Unlike an ordinary read, such a
+   * request is audited even if it succeeds.
+   */
   public RequestAuditRecorder markAsChange() {
     changes = true;
     return this;
@@ -69,7 +72,10 @@ public final class RequestAuditRecorder {
     addIds("accountId", other.map(AccountId::value).orElse("*"));
   }
 
-  /** Adds a setting that the request changes to the audit record, as {@code kind:value}, for example {@code quota:1024}. Never pass free text from users, such as an image name: it must not reach the audit log.
+  /**
+   * Adds a setting that the request changes to the audit record, as {@code kind:value}, for example
+   * {@code quota:1024}. Never pass free text from users, such as an image name: it must not reach
+   * the audit log.
    */
   public void addValue(String kind, Object value) {
     things.addFact(kind, value);

@@ -8,7 +8,8 @@ import java.time.Instant;
  *
  * @param now the wall-clock time
  * @param steady a monotonic time, for measuring waits
- * @param certain a time that has passed even if the wall clock has jumped ahead; used to decide which backups are old enough to delete
+ * @param certain a time that has passed even if the wall clock has jumped ahead; used to decide
+ *     which backups are old enough to delete
  */
 record BackupClockReadings(Instant now, Instant steady, Instant certain) {
   /** The interval at which each machine is backed up even if nothing has changed. */

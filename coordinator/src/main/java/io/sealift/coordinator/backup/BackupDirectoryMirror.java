@@ -42,7 +42,10 @@ final class BackupDirectoryMirror implements AutoCloseable {
     this.result = new Result(path, "", false, Optional.empty());
   }
 
-  /** Starts a background copy if the backup is new or {@link #CHECK} has passed. Does not wait: returns the result of the last finished copy, or a failure if the running one hangs. */
+  /**
+   * Starts a background copy if the backup is new or {@link #CHECK} has passed. Does not wait:
+   * returns the result of the last finished copy, or a failure if the running one hangs.
+   */
   Result update(StoredBackup newest, BackupClockReadings time) {
     String id = newest.backup().id();
     if (!isBusy && (!result.backupId().equals(id) || begunAt.plus(CHECK).isBefore(time.steady()))) {

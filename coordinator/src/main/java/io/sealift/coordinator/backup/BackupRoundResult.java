@@ -88,7 +88,8 @@ record BackupRoundResult(
   }
 
   /**
-   * Returns the backup status of the head office, followed by that of each region. Problems are returned as they are; it is the caller that shows a recent one as {@code PENDING}.
+   * Returns the backup status of the head office, followed by that of each region. Problems are
+   * returned as they are; it is the caller that shows a recent one as {@code PENDING}.
    */
   List<MachineBackupJson> machines(BackupClockReadings time) {
     MachineBackupJson headOffice = headOffice(time);

@@ -14,8 +14,8 @@ public interface BackupSource {
   Map<String, BackupContents> parts() throws IOException;
 
   /**
-   * Returns the content of a backup: the given sections from {@link #parts}, plus the journal. The journal is read only
-   * when the content is written.
+   * Returns the content of a backup: the given sections from {@link #parts}, plus the journal. The
+   * journal is read only when the content is written.
    *
    * @throws IOException if the journal is missing or has lost records
    */

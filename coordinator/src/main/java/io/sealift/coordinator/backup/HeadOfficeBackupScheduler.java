@@ -95,8 +95,11 @@ final class HeadOfficeBackupScheduler {
     return failure;
   }
 
-  /** If the newest backup is too large to send to the sites, returns its largest group of records, such as "the jobs of account acme". Otherwise empty.
- * @param stored the head office's backups, the newest first
+  /**
+   * If the newest backup is too large to send to the sites, returns its largest group of records,
+   * such as "the jobs of account acme". Otherwise empty.
+   *
+   * @param stored the head office's backups, the newest first
    */
   Optional<String> excess(List<StoredBackup> stored) {
     if (stored.isEmpty() || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_SIZE) {
@@ -109,9 +112,13 @@ final class HeadOfficeBackupScheduler {
     return Optional.of(heaviest);
   }
 
-  /** Writes a backup if one is due. After an error, {@link #failure} returns the reason until a backup succeeds.
- * @param isForced whether a user has just requested a backup
- * @param isOwner whether this coordinator owns the engine; a standby waits longer before it writes
+  /**
+   * Writes a backup if one is due. After an error, {@link #failure} returns the reason until a
+   * backup succeeds.
+   *
+   * @param isForced whether a user has just requested a backup
+   * @param isOwner whether this coordinator owns the engine; a standby waits longer before it
+   *     writes
    */
   void update(
       PublicRecoveryKeyFile recovery,

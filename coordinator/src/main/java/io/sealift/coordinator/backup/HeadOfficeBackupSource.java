@@ -78,7 +78,10 @@ public record HeadOfficeBackupSource(
             .writeTo(plain, output -> journal.backUp(output, seen, secrets));
   }
 
-  /** Returns the lines of a {@code secrets.key} file that hold a 256-bit key in base64. Skips all other lines. */
+  /**
+   * Returns the lines of a {@code secrets.key} file that hold a 256-bit key in base64. Skips all
+   * other lines.
+   */
   public static List<String> keysIn(String text) {
     return text.lines()
         .map(String::strip)

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a backup of the journal as a stream. The checksum is at the end of the file, so callers must not rely on the records until the read has finished. */
+/**
+ * Reads a backup of the journal as a stream. The checksum is at the end of the file, so callers
+ * must not rely on the records until the read has finished.
+ */
 final class JournalBackupReader {
   private final DigestInputStream digested;
   private final DataInputStream in;

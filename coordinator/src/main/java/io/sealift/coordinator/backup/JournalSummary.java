@@ -122,7 +122,10 @@ public final class JournalSummary {
     return unconfirmed;
   }
 
-  /** Whether these keys belong to this journal's cluster: they decrypt at least one access key secret in the journal, or the journal has none. */
+  /**
+   * Whether these keys belong to this journal's cluster: they decrypt at least one access key
+   * secret in the journal, or the journal has none.
+   */
   public boolean opensWith(SecretSealer secrets) {
     return secrets.fits(accounts.values());
   }

@@ -94,7 +94,8 @@ public record JournalTopicClient(KafkaSettings settings) {
    * Writes a consistent point-in-time copy of the journal to {@code output}, while the cluster
    * keeps running.
    *
-   * @param mark the newest engine generation that a coordinator has seen; a journal with an older one has lost records
+   * @param mark the newest engine generation that a coordinator has seen; a journal with an older
+   *     one has lost records
    * @param secrets the keys that the backup includes; they must decrypt the journal's access key
    *     secrets
    * @return the number of records

@@ -94,8 +94,8 @@ final class SiteBackupSynchronizer {
   /**
    * Saves the key ring backup and the report that the site has sent since the last call, and
    * returns the state of the region's backups.
- *
- * @param ownBoots this machine's recent boot ids; a site that reports one runs on this machine
+   *
+   * @param ownBoots this machine's recent boot ids; a site that reports one runs on this machine
    */
   RegionBackupStatus update(
       Optional<KeyRingId> ringId,
@@ -202,7 +202,8 @@ final class SiteBackupSynchronizer {
   /**
    * Returns the next piece of the head office's backup, if the site needs one.
    *
-   * @param own the head office's backups that are encrypted to the current recovery key, the newest first
+   * @param own the head office's backups that are encrypted to the current recovery key, the newest
+   *     first
    */
   Optional<ViewMessage> nextPiece(
       RegionBackupStatus facts, List<StoredBackup> own, BackupClockReadings time)

@@ -45,7 +45,8 @@ public sealed interface CatalogCommand extends Command {
   /**
    * Removes a hold. Outcome: the hold's id.
    *
-   * @param scopedKey the caller's access key, if it has a scope. Such a key may remove only the holds that it has added
+   * @param scopedKey the caller's access key, if it has a scope. Such a key may remove only the
+   *     holds that it has added
    */
   record RemoveHold(ImageId imageId, String holdId, Optional<String> scopedKey)
       implements CatalogCommand {}
@@ -117,7 +118,10 @@ public sealed interface CatalogCommand extends Command {
   record ProtectKey(String keyId, boolean deletionProtected, Optional<String> description)
       implements CatalogCommand {}
 
-  /** Stores how an Alibaba Cloud client has spelled a key's rotation interval, such as {@code 7d} instead of {@code 604800s}, so that the API can return the same text. Outcome: the key's id. */
+  /**
+   * Stores how an Alibaba Cloud client has spelled a key's rotation interval, such as {@code 7d}
+   * instead of {@code 604800s}, so that the API can return the same text. Outcome: the key's id.
+   */
   record KeepIntervalText(String keyId, String text) implements CatalogCommand {}
 
   /** What happens to the snapshots of a deleted image. */
@@ -140,7 +144,9 @@ public sealed interface CatalogCommand extends Command {
     ALL
   }
 
-  /** Whether {@link PutAlias} refuses an existing alias (to create one) or requires it (to move it). */
+  /**
+   * Whether {@link PutAlias} refuses an existing alias (to create one) or requires it (to move it).
+   */
   enum ExistingAlias {
     REFUSED,
     REQUIRED
@@ -180,7 +186,10 @@ public sealed interface CatalogCommand extends Command {
     }
   }
 
-  /** The parameters of the action {@code ModifyImageAttribute} of Alibaba Cloud's ECS API. Omitted attributes remain unchanged. */
+  /**
+   * The parameters of the action {@code ModifyImageAttribute} of Alibaba Cloud's ECS API. Omitted
+   * attributes remain unchanged.
+   */
   record ImageChange(
       String region,
       String imageId,

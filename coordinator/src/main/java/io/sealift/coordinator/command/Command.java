@@ -139,7 +139,7 @@ public sealed interface Command
    * the operation's id.
    *
    * @param effect {@code TELL} for a dry run
- * @param adopt the ids of unsigned catalogue entries in the store to accept anyway, or {@code
+   * @param adopt the ids of unsigned catalogue entries in the store to accept anyway, or {@code
    *     all}
    */
   record RebuildRegion(String region, Effect effect, List<String> adopt) implements Command {
@@ -176,9 +176,9 @@ public sealed interface Command
   /**
    * Confirms the permanent loss of a region's key ring or, if the ring is only outdated, of its
    * missing keys. Only for administrators. Outcome: the operation's id.
- *
- * @param effect {@code TELL} for a dry run
- */
+   *
+   * @param effect {@code TELL} for a dry run
+   */
   record AcceptKeyRing(String region, Effect effect) implements Command {}
 
   /** The actions of {@link ControlJob}. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The commands about versions and replication rules. A command's outcome (the text that the engine returns) is the image name, such as {@code web}, unless a command says
- * otherwise.
+ * The commands about versions and replication rules. A command's outcome (the text that the engine
+ * returns) is the image name, such as {@code web}, unless a command says otherwise.
  */
 public sealed interface ImageVersionCommand extends Command {
 

@@ -37,7 +37,8 @@ import java.util.Optional;
 
 /**
  * Decides which changes follow from an agent's report. The first durable result of a task counts.
- * Late and repeated reports refer to a task or target that is gone or has changed. They change nothing, and are only counted in a metric.
+ * Late and repeated reports refer to a task or target that is gone or has changed. They change
+ * nothing, and are only counted in a metric.
  */
 record AgentReportDecider(DecisionContext context) implements Decider {
   private static final int CORRUPT_TRIES = 3;

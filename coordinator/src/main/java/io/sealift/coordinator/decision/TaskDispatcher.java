@@ -56,7 +56,10 @@ final class TaskDispatcher implements Decider {
     return context;
   }
 
-  /** Returns the decisions that start the next queued targets of any region, and that publish tasks in the regions of those targets and in the {@code visited} regions. */
+  /**
+   * Returns the decisions that start the next queued targets of any region, and that publish tasks
+   * in the regions of those targets and in the {@code visited} regions.
+   */
   List<Decision> dispatches(Collection<RegionId> visited) {
     List<Decision> dispatches = new ArrayList<>();
     Set<RegionId> regions = new LinkedHashSet<>(visited);

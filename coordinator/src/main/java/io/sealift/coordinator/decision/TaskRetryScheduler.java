@@ -44,7 +44,9 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
   /**
    * Postpones a task that needs a newer release of Sealift, without counting a failure.
    *
-   * @return false, without postponing, for a copy, which a hostile source could otherwise block forever. Also false for a key change that does not take the key out of use, because it must not take effect long after the request
+   * @return false, without postponing, for a copy, which a hostile source could otherwise block
+   *     forever. Also false for a key change that does not take the key out of use, because it must
+   *     not take effect long after the request
    */
   boolean holdsForUpgrade(AgentTask task, String reason) {
     Instant since = task.outage().map(AgentTask.Outage::since).orElse(engineTime());

@@ -97,7 +97,9 @@ final class CopyRequestReader {
     }
   }
 
-  /** Answers a request with an {@code INTERNAL} refusal, after deciding it has failed unexpectedly. */
+  /**
+   * Answers a request with an {@code INTERNAL} refusal, after deciding it has failed unexpectedly.
+   */
   void giveUp(
       ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
     RequestAuditRecorder audit = audit(record, changes);
@@ -183,7 +185,10 @@ final class CopyRequestReader {
     audited.clear();
   }
 
-  /** Discards the audit records collected for the current batch of requests. Called when the batch is rolled back instead of being written to the journal. */
+  /**
+   * Discards the audit records collected for the current batch of requests. Called when the batch
+   * is rolled back instead of being written to the journal.
+   */
   void forget() {
     audited.clear();
   }

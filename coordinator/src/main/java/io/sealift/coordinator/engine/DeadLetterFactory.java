@@ -54,7 +54,9 @@ final class DeadLetterFactory {
   }
 
   /**
-   * Copies the failed record's headers to the dead letter, except those named in {@code ours}, the dead letter's own headers. A header that does not fit is dropped, not truncated, because a partial signature is useless.
+   * Copies the failed record's headers to the dead letter, except those named in {@code ours}, the
+   * dead letter's own headers. A header that does not fit is dropped, not truncated, because a
+   * partial signature is useless.
    */
   private static void keep(
       Iterable<Header> headers, Map<String, Object> ours, ProducerRecord<String, byte[]> letter) {

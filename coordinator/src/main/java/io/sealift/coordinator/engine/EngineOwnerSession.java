@@ -31,7 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the engine from the moment this coordinator becomes its owner until it loses that role. Decides input records, and appends each batch of changes to the journal. An input that cannot be decided becomes a dead letter, and blocks no others. Confined to the engine's thread.
+ * Runs the engine from the moment this coordinator becomes its owner until it loses that role.
+ * Decides input records, and appends each batch of changes to the journal. An input that cannot be
+ * decided becomes a dead letter, and blocks no others. Confined to the engine's thread.
  */
 final class EngineOwnerSession implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(EngineOwnerSession.class);

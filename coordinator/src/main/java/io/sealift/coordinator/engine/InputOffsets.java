@@ -38,7 +38,8 @@ record InputOffsets(KafkaSettings settings) {
    * earlier owners are fenced. Records polled before this call may already have been processed by
    * an earlier owner.
    *
-   * @return normally an empty map. If Kafka did not return the committed offsets in time, the earlier offsets used instead, which the next batch must commit
+   * @return normally an empty map. If Kafka did not return the committed offsets in time, the
+   *     earlier offsets used instead, which the next batch must commit
    */
   Map<TopicPartition, OffsetAndMetadata> settle(KafkaConsumer<String, byte[]> consumer) {
     try {

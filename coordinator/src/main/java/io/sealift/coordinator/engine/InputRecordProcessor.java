@@ -49,7 +49,10 @@ import org.slf4j.LoggerFactory;
 final class InputRecordProcessor {
   private static final Logger LOGGER = LoggerFactory.getLogger(InputRecordProcessor.class);
 
-  /** The codes with which an agent returns a task without having failed at it. The task is retried without limit, so these reports must be rate-limited. */
+  /**
+   * The codes with which an agent returns a task without having failed at it. The task is retried
+   * without limit, so these reports must be rate-limited.
+   */
   private static final Set<FailureCode> HANDED_BACK =
       Set.of(FailureCode.AGENT_STOPPING, FailureCode.PAUSED, FailureCode.CANCELLED);
 
@@ -90,7 +93,8 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Passes the input topics' current end offsets to the {@link RecordAgeEstimator}. Records before these offsets can be old; later ones count as just written.
+   * Passes the input topics' current end offsets to the {@link RecordAgeEstimator}. Records before
+   * these offsets can be old; later ones count as just written.
    */
   void readingFrom(Map<TopicPartition, Long> ends) {
     age.readingFrom(ends);
@@ -167,7 +171,9 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Call this after a batch was refused. Marks its commands whose deadline has passed, so that the retry skips them, and returns whether it found new ones. Reads the brokers' time anew, because their clock might have been corrected since the last append.
+   * Call this after a batch was refused. Marks its commands whose deadline has passed, so that the
+   * retry skips them, and returns whether it found new ones. Reads the brokers' time anew, because
+   * their clock might have been corrected since the last append.
    */
   boolean dropLate() {
     Instant now = brokerTime.instant();
@@ -267,7 +273,9 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Whether the report is about the progress or result of a task. Such reports are exempt from the limit on a region's journal writes, because they can change only work that the engine has assigned.
+   * Whether the report is about the progress or result of a task. Such reports are exempt from the
+   * limit on a region's journal writes, because they can change only work that the engine has
+   * assigned.
    */
   private static boolean advancesWork(ReportMessage message, ClusterState state) {
     if (message instanceof ReportMessage.KeyChanged changed) {
@@ -318,7 +326,9 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Runs the decision for a message that a region has sent on its own, not as the result of a task. Drops the message if the region's token bucket is empty. Otherwise charges the bucket for the bytes written, so that no region can flood the journal.
+   * Runs the decision for a message that a region has sent on its own, not as the result of a task.
+   * Drops the message if the region's token bucket is empty. Otherwise charges the bucket for the
+   * bytes written, so that no region can flood the journal.
    */
   private void unasked(MessageFromRegion message, BatchChanges changes, Runnable decision) {
     BatchChanges.Savepoint before = changes.savepoint();

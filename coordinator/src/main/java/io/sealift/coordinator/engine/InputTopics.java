@@ -12,7 +12,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The input topics of the engine: commands, copy requests, and the reports and registrations of
- * each region's agents. Every topic has one partition. Whichever coordinator is assigned {@link #OWNERSHIP} owns the engine, and gets all the other topics that it subscribes to. A new region's topics therefore wait until that owner subscribes to them.
+ * each region's agents. Every topic has one partition. Whichever coordinator is assigned {@link
+ * #OWNERSHIP} owns the engine, and gets all the other topics that it subscribes to. A new region's
+ * topics therefore wait until that owner subscribes to them.
  */
 final class InputTopics {
   static final TopicPartition OWNERSHIP = new TopicPartition(Topics.COMMANDS, 0);

@@ -11,7 +11,10 @@ import java.util.Optional;
 final class JobTraces {
   private JobTraces() {}
 
-  /** Returns the tracing context of the job or operation with this id. Empty if the id is unknown, or for an operation that no user's request has started. */
+  /**
+   * Returns the tracing context of the job or operation with this id. Empty if the id is unknown,
+   * or for an operation that no user's request has started.
+   */
   static Optional<TraceParent> of(ClusterState state, String id) {
     return state
         .job(id)

@@ -74,8 +74,12 @@ public final class JournalCodec {
     return DataFormat.CURRENT + ":" + generation.number();
   }
 
-  /** Parses a data format and a generation, such as {@code 2:17}, as {@link #text} writes them. Returns empty if the text is malformed.
- * @param subject what the text was read from, for the error about another data format */
+  /**
+   * Parses a data format and a generation, such as {@code 2:17}, as {@link #text} writes them.
+   * Returns empty if the text is malformed.
+   *
+   * @param subject what the text was read from, for the error about another data format
+   */
   static Optional<EngineGeneration> parse(String subject, String text)
       throws DataFormat.OtherFormatException {
     Matcher parts = GENERATION.matcher(text);

@@ -378,7 +378,8 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Notes the records that the local engine has just committed, so that they are not applied to the state a second time when they are read back.
+   * Notes the records that the local engine has just committed, so that they are not applied to the
+   * state a second time when they are read back.
    */
   void appended(long firstOffset, long lastOffset, Map<String, Optional<Entity>> records) {
     if (lastOffset - firstOffset + 1 != records.size()) {

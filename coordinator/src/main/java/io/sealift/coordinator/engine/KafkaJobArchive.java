@@ -109,7 +109,10 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     }
   }
 
-  /** Tells the archive's reader that a Kafka topic was deleted and created again. Has an effect only for the archive topic. */
+  /**
+   * Tells the archive's reader that a Kafka topic was deleted and created again. Has an effect only
+   * for the archive topic.
+   */
   public void recreated(String topic) {
     reader.recreated(topic);
   }

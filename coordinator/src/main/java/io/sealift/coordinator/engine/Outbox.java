@@ -8,7 +8,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The Kafka records to send along with one batch of journal records. {@code messages} and {@code offsets} are committed in the batch's transaction. {@code tasks} are sent after it, so a crash can lose them. The engine then sees that no agent starts them, and builds them again from the journal.
+ * The Kafka records to send along with one batch of journal records. {@code messages} and {@code
+ * offsets} are committed in the batch's transaction. {@code tasks} are sent after it, so a crash
+ * can lose them. The engine then sees that no agent starts them, and builds them again from the
+ * journal.
  *
  * @param offsets the offsets of the input topics to commit; may be empty
  * @param deadline the latest time, by the brokers' clock, at which the transaction may begin

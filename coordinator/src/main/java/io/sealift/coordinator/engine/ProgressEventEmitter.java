@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Reports the progress of running targets as events, at a bounded rate. These events change no state, so they add no record to the journal. Confined to the engine's thread.
+ * Reports the progress of running targets as events, at a bounded rate. These events change no
+ * state, so they add no record to the journal. Confined to the engine's thread.
  */
 final class ProgressEventEmitter {
   private static final Duration ROUND = Duration.ofSeconds(1);

@@ -45,7 +45,8 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /**
-   * While no other directive arrives, the ticket key is announced only after this many times {@link #INTERVAL}. This saves traffic, because every site downloads each announcement.
+   * While no other directive arrives, the ticket key is announced only after this many times {@link
+   * #INTERVAL}. This saves traffic, because every site downloads each announcement.
    */
   private static final int QUIET_INTERVALS = 6;
 
@@ -84,7 +85,8 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   /**
    * Announces the key, and repeats this until closed.
    *
-   * @param interval must be the same for all coordinators, because each counts its own announcements to decide when another's key has expired
+   * @param interval must be the same for all coordinators, because each counts its own
+   *     announcements to decide when another's key has expired
    * @throws IOException if Kafka did not accept the announcement within 30 s
    */
   public static TicketKeyAnnouncer start(
@@ -117,7 +119,8 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   /**
-   * Sends a directive straight to the directives topic, bypassing the engine and the journal. Waits up to 30 s for Kafka.
+   * Sends a directive straight to the directives topic, bypassing the engine and the journal. Waits
+   * up to 30 s for Kafka.
    *
    * @throws IOException if Kafka refuses the record, or does not accept it in time
    */

@@ -25,7 +25,10 @@ final class MultiGaugeUpdater {
     this.registry = registry;
   }
 
-  /** Replaces the values of all gauges. {@code fill} supplies the new ones by calling methods such as {@link #count}; time series that it omits disappear. */
+  /**
+   * Replaces the values of all gauges. {@code fill} supplies the new ones by calling methods such
+   * as {@link #count}; time series that it omits disappear.
+   */
   void replace(Runnable fill) {
     byName.values().forEach(series -> series.rows().clear());
     fill.run();

@@ -98,7 +98,8 @@ final class ReplicationLagGauges {
   }
 
   /**
-   * Exports how long each version has been missing, for the {@link #MAX_NAMED} oldest gaps. Skips gaps with the same metric tags, which occur if a host keeps one image in several places.
+   * Exports how long each version has been missing, for the {@link #MAX_NAMED} oldest gaps. Skips
+   * gaps with the same metric tags, which occur if a host keeps one image in several places.
    */
   private void addOldest(List<MissingVersion> gaps, Instant now) {
     Set<Tags> named = new HashSet<>();

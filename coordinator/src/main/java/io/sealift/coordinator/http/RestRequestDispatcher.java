@@ -39,7 +39,8 @@ record RestRequestDispatcher(
   private static final String REQUEST_TOKEN = "requestToken";
 
   /**
-   * An endpoint's rules for requests: who may call it, the body's size limit, and the names of the allowed query parameters.
+   * An endpoint's rules for requests: who may call it, the body's size limit, and the names of the
+   * allowed query parameters.
    *
    * @param action method and path, as the audit log names them
    */

@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The routing table of the REST API. Each resource class registers its endpoints by path and HTTP method, and {@link #handler} then serves them.
+ * The routing table of the REST API. Each resource class registers its endpoints by path and HTTP
+ * method, and {@link #handler} then serves them.
  */
 public final class Routes {
   /** The default limit for a JSON body. */

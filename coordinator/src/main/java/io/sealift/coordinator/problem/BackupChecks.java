@@ -93,7 +93,9 @@ final class BackupChecks {
   }
 
   /**
-   * Returns one problem for the whole cluster if the head office's backup has not reached a site, has nowhere to go but this machine, or is turned off. The regions' backups suffer from the same cause, so they get no problems of their own.
+   * Returns one problem for the whole cluster if the head office's backup has not reached a site,
+   * has nowhere to go but this machine, or is turned off. The regions' backups suffer from the same
+   * cause, so they get no problems of their own.
    */
   private static Optional<ProblemFinding> ofCluster(
       MachineBackupJson headOffice, List<RegionId> branches) {

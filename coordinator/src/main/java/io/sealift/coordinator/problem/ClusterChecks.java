@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the problems of links, restores, certificates and clocks. Only administrators see them, except
- * for links that block a user's copy.
+ * Finds the problems of links, restores, certificates and clocks. Only administrators see them,
+ * except for links that block a user's copy.
  */
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";

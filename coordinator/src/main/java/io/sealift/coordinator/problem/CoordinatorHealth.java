@@ -31,8 +31,8 @@ public final class CoordinatorHealth {
 
   /**
    * Creates a tracker that combines Kafka's health with two other sources.
- *
- * @param failure returns why a part of the coordinator has stopped, if one has
+   *
+   * @param failure returns why a part of the coordinator has stopped, if one has
    * @param shortage returns which disk of Kafka is almost full, if there is one
    */
   public CoordinatorHealth(

@@ -8,7 +8,10 @@ import io.sealift.protocol.api.Problem;
 final class HeadlineShortener {
   private HeadlineShortener() {}
 
-  /** Shortens the longest words until the message fits {@link Problem#MAX_MESSAGE}. An ellipsis replaces their middle, because similar names tend to differ at the start or the end. */
+  /**
+   * Shortens the longest words until the message fits {@link Problem#MAX_MESSAGE}. An ellipsis
+   * replaces their middle, because similar names tend to differ at the start or the end.
+   */
   static String fitted(String message) {
     String fitted = message;
     for (int most = Problem.MAX_MESSAGE;

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the problems of hosts that run {@code sealift image follow}. Not thread-safe: its {@link ProblemMonitor} serializes the calls. */
+/**
+ * Finds the problems of hosts that run {@code sealift image follow}. Not thread-safe: its {@link
+ * ProblemMonitor} serializes the calls.
+ */
 final class HostChecks {
   /**
    * How long a host may lack the latest version before that is a problem. It allows for the host's
@@ -31,7 +34,9 @@ final class HostChecks {
   private static final Duration ALLOWED = Duration.ofHours(1);
 
   /**
-   * When each host was first seen to lack the latest version, by the engine's clock. The map key is the host's journal key plus its version. Kept only in memory: after a restart the wait begins again, and the problem is reported later.
+   * When each host was first seen to lack the latest version, by the engine's clock. The map key is
+   * the host's journal key plus its version. Kept only in memory: after a restart the wait begins
+   * again, and the problem is reported later.
    */
   private Map<String, Instant> behindSince = Map.of();
 

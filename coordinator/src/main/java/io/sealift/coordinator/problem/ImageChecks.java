@@ -26,7 +26,8 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * Finds problems of images, such as damaged or lost ones. Each problem belongs to the images' owner, and is hidden from other ordinary accounts.
+ * Finds problems of images, such as damaged or lost ones. Each problem belongs to the images'
+ * owner, and is hidden from other ordinary accounts.
  *
  * @param isLinkClosed tests whether the link from a source region to a target region is closed
  */
@@ -206,8 +207,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
   }
 
   /**
-   * Creates a finding for the images' owner. Access keys with a scope do not see it, because the images might be outside that scope.
- * @param what completes the sentence "In region R, account A has"
+   * Creates a finding for the images' owner. Access keys with a scope do not see it, because the
+   * images might be outside that scope.
+   *
+   * @param what completes the sentence "In region R, account A has"
    */
   private static ProblemFinding owned(
       ProblemCode code, RegionId region, AccountId owner, String what, List<Image> images) {

@@ -20,7 +20,8 @@ import java.util.function.Predicate;
 
 /**
  * A problem as a check reports it, with the callers that may see it. Unless the check says
- * otherwise, its severity is {@code NEEDS_PERSON}, and only administrators see it. Not thread-safe: used only under the lock of {@link ProblemMonitor}.
+ * otherwise, its severity is {@code NEEDS_PERSON}, and only administrators see it. Not thread-safe:
+ * used only under the lock of {@link ProblemMonitor}.
  */
 final class ProblemFinding {
   final ProblemCode code;

@@ -41,7 +41,10 @@ public final class ProblemMonitor implements AutoCloseable {
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final BackgroundScheduler timer = new BackgroundScheduler("problems");
 
-  /** The parts of this coordinator that the checks ask directly, because their state is not in the journal. */
+  /**
+   * The parts of this coordinator that the checks ask directly, because their state is not in the
+   * journal.
+   */
   public record LocalComponents(
       ClusterCertificates certificates, ClusterBackupService backups, CoordinatorHealth health) {}
 

@@ -27,15 +27,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the problems of a region's agents, store and keys. They are visible to every caller that may use
- * the region.
+ * Finds the problems of a region's agents, store and keys. They are visible to every caller that
+ * may use the region.
  */
 record RegionChecks(
     ClusterState state, RegionJson region, boolean isAtHeadOffice, List<ProblemFinding> found) {
   /** A store is nearly full below this free fraction, as in the alert SealiftStoreNearlyFull. */
   private static final double NEARLY_FULL = 0.1;
 
-  /** Appended to advice about starting an agent. A trial cluster ({@code sealift up}) can only be restarted as a whole. */
+  /**
+   * Appended to advice about starting an agent. A trial cluster ({@code sealift up}) can only be
+   * restarted as a whole.
+   */
   private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
 
   /**
@@ -136,7 +139,8 @@ record RegionChecks(
   }
 
   /**
-   * Reports that two machines use one agent id. The text does not say which is the clone, because the clone might have started before the original.
+   * Reports that two machines use one agent id. The text does not say which is the clone, because
+   * the clone might have started before the original.
    */
   private void cloned(AgentMessage.IdClaimed second) {
     add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds sites and hosts whose Sealift software is too old or too new for the head office. One problem lists many machines, because a single upgrade can affect them all at once.
+ * Finds sites and hosts whose Sealift software is too old or too new for the head office. One
+ * problem lists many machines, because a single upgrade can affect them all at once.
  */
 final class ReleaseSkewChecks {
   private static final int MOST_NAMED = 3;

@@ -31,7 +31,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the problems of an account's replication rules and releases. Other accounts do not see them. */
+/**
+ * Finds the problems of an account's replication rules and releases. Other accounts do not see
+ * them.
+ */
 record ReplicationRuleChecks(
     ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
   private static final int MOST_REASONS = 3;

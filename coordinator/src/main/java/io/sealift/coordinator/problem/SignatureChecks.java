@@ -32,7 +32,10 @@ final class SignatureChecks {
   }
 
   /**
-   * Reports imported versions that are not released because they lack a required signature. The cause can be a CI job without its signing key, or a thief with the job's access key. A later signed version does not rule out theft, so it does not end the problem. Disabling that access key does.
+   * Reports imported versions that are not released because they lack a required signature. The
+   * cause can be a CI job without its signing key, or a thief with the job's access key. A later
+   * signed version does not rule out theft, so it does not end the problem. Disabling that access
+   * key does.
    */
   private static Optional<ProblemFinding> refused(ImageVersions named) {
     List<Version> unsigned =

@@ -60,10 +60,11 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
       Pattern.compile("(https?://[^/?#@]{1,255})([/?][!-~]{0,2000})?");
 
   /**
-   * Creates a webhook record with a new id. The URL is a secret, so it is stored encrypted; only its scheme, host and port stay readable.
+   * Creates a webhook record with a new id. The URL is a secret, so it is stored encrypted; only
+   * its scheme, host and port stay readable.
    *
-   * @throws RefusedException with {@code INVALID} unless the URL is an HTTP or HTTPS URL without user
-   *     and password
+   * @throws RefusedException with {@code INVALID} unless the URL is an HTTP or HTTPS URL without
+   *     user and password
    */
   public Webhook create(String url) {
     Matcher parts = URL.matcher(url);
@@ -157,7 +158,10 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         + Stream.concat(more, Stream.of("See sealift status.")).collect(joining(" "));
   }
 
-  /** Inserts a zero-width space after each dot that precedes a letter, so that chat apps do not turn an untrusted host name such as "fix.example" into a link. */
+  /**
+   * Inserts a zero-width space after each dot that precedes a letter, so that chat apps do not turn
+   * an untrusted host name such as "fix.example" into a link.
+   */
   private static String withoutLinks(String text) {
     return text.replaceAll("\\.(?=\\p{L})", ".\u200b");
   }

@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells webhooks when problems begin and end, through one queue of events for each webhook. Events are posted first and the queues are saved to the journal afterwards, so that even a Kafka outage can be reported. Confined to one thread.
+ * Tells webhooks when problems begin and end, through one queue of events for each webhook. Events
+ * are posted first and the queues are saved to the journal afterwards, so that even a Kafka outage
+ * can be reported. Confined to one thread.
  */
 public final class WebhookNotifier {
   private static final Duration LASTING = Duration.ofMinutes(5);
@@ -58,7 +60,8 @@ public final class WebhookNotifier {
    * Queues an event for each problem that began or ended, and posts the pending events. Blocks
    * until the webhooks respond or time out.
    *
-   * @param hooks the webhooks that this coordinator serves; empty if sending is another coordinator's job
+   * @param hooks the webhooks that this coordinator serves; empty if sending is another
+   *     coordinator's job
    * @param steady the monotonic time, for measuring delays; {@code now} only dates the events
    */
   public void run(List<Webhook> hooks, List<Problem> problems, Instant steady, Instant now) {

@@ -119,7 +119,9 @@ final class AttemptProgress {
     return lastSecond;
   }
 
-  /** Whether the attempt's last report was at most {@link #ALIVE_SECONDS} before this epoch second. */
+  /**
+   * Whether the attempt's last report was at most {@link #ALIVE_SECONDS} before this epoch second.
+   */
   boolean wasAliveIn(long second) {
     return lastSecond + ALIVE_SECONDS >= second;
   }

@@ -120,7 +120,8 @@ public final class ProgressAggregator {
   }
 
   /**
-   * Returns the plain bytes copied so far for each disk of the target. The values can be slightly too high, because an unfinished segment counts with the most that any attempt has reported.
+   * Returns the plain bytes copied so far for each disk of the target. The values can be slightly
+   * too high, because an unfinished segment counts with the most that any attempt has reported.
    */
   public synchronized Map<SnapshotId, Long> diskBytes(ClusterState state, TargetCopy target) {
     @Nullable Entry entry = entries.get(target.id());
@@ -204,7 +205,10 @@ public final class ProgressAggregator {
     return bytes;
   }
 
-  /** Whether an upload's client has probably gone, because its reports or its progress have stopped. The result is only shown to users, and does not end the import. */
+  /**
+   * Whether an upload's client has probably gone, because its reports or its progress have stopped.
+   * The result is only shown to users, and does not end the import.
+   */
   public synchronized boolean isAbandoned(TargetCopy upload, Instant now) {
     @Nullable Entry entry = entries.get(upload.id());
     Instant closed = now.minus(UPLOAD_CLOSED);
@@ -214,7 +218,10 @@ public final class ProgressAggregator {
             || entry.movedAt.isBefore(now.minus(UPLOAD_STUCK)));
   }
 
-  /** Whether a retry of the task is still catching up: it has not yet copied more bytes than an earlier attempt had. */
+  /**
+   * Whether a retry of the task is still catching up: it has not yet copied more bytes than an
+   * earlier attempt had.
+   */
   public synchronized boolean repeats(AgentTask task) {
     @Nullable Entry entry = entries.get(task.targetId());
     if (entry == null) {

@@ -34,7 +34,10 @@ final class RateHistory {
     steps.set(step, steps.get(step) + bytes);
   }
 
-  /** Spreads bytes evenly over the epoch seconds from {@code from} (exclusive) to {@code to} (inclusive), but at most over the last {@link #MOST_SPREAD} of them. */
+  /**
+   * Spreads bytes evenly over the epoch seconds from {@code from} (exclusive) to {@code to}
+   * (inclusive), but at most over the last {@link #MOST_SPREAD} of them.
+   */
   void add(long from, long to, long bytes) {
     long seconds = Math.max(1, Math.min(MOST_SPREAD, to - from));
     for (long second = to - seconds + 1; second < to; second++) {

@@ -127,7 +127,9 @@ public final class SiteDiagnosisStore {
   }
 
   /**
-   * Loads the saved diagnoses from the directory, and saves changes there periodically until the returned handle is closed. Call it after the journal is read, so that removed regions are known, and before the first agent message, whose diagnosis it would overwrite.
+   * Loads the saved diagnoses from the directory, and saves changes there periodically until the
+   * returned handle is closed. Call it after the journal is read, so that removed regions are
+   * known, and before the first agent message, whose diagnosis it would overwrite.
    */
   public AutoCloseable persistIn(Path directory) throws IOException {
     for (Path file : Directories.list(directory)) {

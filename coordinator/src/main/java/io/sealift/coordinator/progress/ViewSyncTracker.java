@@ -29,7 +29,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks whether each site is up to date, by comparing the view that it should serve with the views that its agents have applied. Requests can wait until sites have caught up. Thread-safe. */
+/**
+ * Tracks whether each site is up to date, by comparing the view that it should serve with the views
+ * that its agents have applied. Requests can wait until sites have caught up. Thread-safe.
+ */
 public final class ViewSyncTracker {
   /**
    * How long a request waits for sites to confirm a view: enough for a round trip on a slow link.

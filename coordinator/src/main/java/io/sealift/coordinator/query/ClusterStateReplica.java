@@ -25,7 +25,9 @@ public final class ClusterStateReplica {
   }
 
   /**
-   * Returns an error message if this replica lacks journal records that only a newer Sealift can read. It must then not serve requests: such a record might revoke a right, and its entity would look deleted.
+   * Returns an error message if this replica lacks journal records that only a newer Sealift can
+   * read. It must then not serve requests: such a record might revoke a right, and its entity would
+   * look deleted.
    */
   public Optional<String> incomplete() {
     return incomplete;

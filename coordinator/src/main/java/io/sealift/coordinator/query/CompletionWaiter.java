@@ -31,7 +31,10 @@ public final class CompletionWaiter {
     return end(id, Operation.KIND).thenApply(Operation.class::cast);
   }
 
-  /** Completes with true when the job has ended, or with false when the wait times out. Never completes exceptionally. */
+  /**
+   * Completes with true when the job has ended, or with false when the wait times out. Never
+   * completes exceptionally.
+   */
   public CompletionStage<Boolean> jobEnded(CopyJobId id, Duration timeout) {
     return end(id, CopyJob.KIND)
         .handle((job, failure) -> job != null)

@@ -33,7 +33,9 @@ public record JobLookup(
   }
 
   /**
-   * Returns the jobs that the query selects, the newest first. Archived jobs keep the order in which the archive returns them, because sorting each page separately would break the order across pages.
+   * Returns the jobs that the query selects, the newest first. Archived jobs keep the order in
+   * which the archive returns them, because sorting each page separately would break the order
+   * across pages.
    */
   public PageRequest.Slice<JobJson> jobs(AccountId account, JobQuery query) {
     Instant now = clock.instant();

@@ -81,7 +81,8 @@ public record JobQuery(
 
   /**
    * Returns the matching jobs, newest first. Filtering by region or search text scans all jobs of
-   * the account. The index counts paused jobs as running, so for {@code PAUSED} this returns all running jobs, and the caller must pick the paused ones.
+   * the account. The index counts paused jobs as running, so for {@code PAUSED} this returns all
+   * running jobs, and the caller must pick the paused ones.
    */
   List<CopyJob> select(JobIndex index, AccountId caller) {
     List<JobState> states =

@@ -177,7 +177,10 @@ public final class JobReader {
   }
 
   /**
-   * Whether a target that transfers data again counts as recovered from the outage {@code code}, which its tasks still record. For an unreachable source or a missing upgrade, flowing data is proof enough. But a broken service, such as the store, can accept data and fail only at the end of each segment. Then an attempt must also get further than all earlier ones.
+   * Whether a target that transfers data again counts as recovered from the outage {@code code},
+   * which its tasks still record. For an unreachable source or a missing upgrade, flowing data is
+   * proof enough. But a broken service, such as the store, can accept data and fail only at the end
+   * of each segment. Then an attempt must also get further than all earlier ones.
    */
   private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
     return code == FailureCode.SOURCE_UNREACHABLE

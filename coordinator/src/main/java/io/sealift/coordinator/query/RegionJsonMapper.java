@@ -89,7 +89,10 @@ public final class RegionJsonMapper {
                     writeProblem(agents).map(WriteProblem::words)));
   }
 
-  /** Returns the first reported failure to write a store, key ring or audit log, such as a full disk. Empty if all these agents can write. */
+  /**
+   * Returns the first reported failure to write a store, key ring or audit log, such as a full
+   * disk. Empty if all these agents can write.
+   */
   public static Optional<WriteProblem> writeProblem(List<AgentRegistered> agents) {
     return agents.stream()
         .flatMap(agent -> agent.storeStatus().writeProblem().stream())
@@ -124,7 +127,9 @@ public final class RegionJsonMapper {
   }
 
   /**
-   * Returns the first message that {@code problem} finds in the agents' registrations. The message is attributed to the agent that sent it, or to the whole region if every agent reports a problem.
+   * Returns the first message that {@code problem} finds in the agents' registrations. The message
+   * is attributed to the agent that sent it, or to the whole region if every agent reports a
+   * problem.
    */
   private static Optional<String> firstProblem(
       List<AgentRegistered> agents, Function<AgentRegistered, Optional<UntrustedText>> problem) {

@@ -48,7 +48,10 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         .toList();
   }
 
-  /** Returns all regions with the details for administrators, without scanning the running copies. The numbers and transfer rates of copies are therefore 0. */
+  /**
+   * Returns all regions with the details for administrators, without scanning the running copies.
+   * The numbers and transfer rates of copies are therefore 0.
+   */
   public List<RegionJson> withoutTargets(ClusterState state, Instant now) {
     return state.regions().stream()
         .map(region -> json(state, region, List.of(), account -> true, true, now))

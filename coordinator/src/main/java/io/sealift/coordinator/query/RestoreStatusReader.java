@@ -117,9 +117,11 @@ public record RestoreStatusReader(ClusterState state) {
   }
 
   /**
-   * Whether a list of {@link Revocations} is known to be complete after the restore: enough sites have sent their copies of it, and its size limit has evicted no entry.
- *
- * @param name the image name for which to check the revoked shares and builds; empty to check the revoked access keys
+   * Whether a list of {@link Revocations} is known to be complete after the restore: enough sites
+   * have sent their copies of it, and its size limit has evicted no entry.
+   *
+   * @param name the image name for which to check the revoked shares and builds; empty to check the
+   *     revoked access keys
    */
   private boolean isProved(Restore restore, Optional<ImageNameId> name) {
     Collection<RegionId> holders =

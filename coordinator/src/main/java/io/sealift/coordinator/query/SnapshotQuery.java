@@ -13,7 +13,8 @@ import java.util.Optional;
  * The filters and paging for a list of snapshots.
  *
  * @param search a part of the name or the id
- * @param keyId selects the snapshots that are encrypted with this key. Naming the region's default key gives an empty list
+ * @param keyId selects the snapshots that are encrypted with this key. Naming the region's default
+ *     key gives an empty list
  */
 public record SnapshotQuery(
     Optional<RegionId> region,

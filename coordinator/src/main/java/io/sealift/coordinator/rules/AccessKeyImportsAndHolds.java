@@ -32,7 +32,9 @@ public record AccessKeyImportsAndHolds(ClusterState state, AccountId account, St
   }
 
   /**
-   * Returns the records that change with the access key. Enabling it marks its imported versions as trusted. Disabling it passes its holds to the successor key or, without one, marks its versions as untrusted.
+   * Returns the records that change with the access key. Enabling it marks its imported versions as
+   * trusted. Disabling it passes its holds to the successor key or, without one, marks its versions
+   * as untrusted.
    */
   Stream<? extends Entity> after(ChangeAccessKey request) {
     return switch (request.change()) {
@@ -60,7 +62,9 @@ public record AccessKeyImportsAndHolds(ClusterState state, AccountId account, St
   }
 
   /**
-   * Marks a version as untrusted, and drops the checksum of its imported file. An import skips a file if a version already has its checksum, so a thief could have recorded a real file's checksum to pass off other content as that file.
+   * Marks a version as untrusted, and drops the checksum of its imported file. An import skips a
+   * file if a version already has its checksum, so a thief could have recorded a real file's
+   * checksum to pass off other content as that file.
    */
   private static Version distrusted(Version version) {
     return version

@@ -23,7 +23,10 @@ final class BootFactsResolver {
   private final Traits typed;
   private final BootFindings found;
 
-  /** A new version's boot mode, architecture and platform. The notice tells the user which of them were inherited from the previous version or detected in the files. */
+  /**
+   * A new version's boot mode, architecture and platform. The notice tells the user which of them
+   * were inherited from the previous version or detected in the files.
+   */
   record Resolution(Traits traits, Optional<String> notice) {}
 
   BootFactsResolver(ImportRequest request) {
@@ -60,7 +63,9 @@ final class BootFactsResolver {
   }
 
   /**
-   * Checks a request that resumes an interrupted import, which has the boot facts {@code running}. Refuses the request if its files contradict them. Returns a notice for the user if facts that the request omits still apply, such as {@code web:7 keeps from its first run: boot mode UEFI}.
+   * Checks a request that resumes an interrupted import, which has the boot facts {@code running}.
+   * Refuses the request if its files contradict them. Returns a notice for the user if facts that
+   * the request omits still apply, such as {@code web:7 keeps from its first run: boot mode UEFI}.
    */
   Optional<String> continuing(BootFacts running) {
     refuse(objection(running));

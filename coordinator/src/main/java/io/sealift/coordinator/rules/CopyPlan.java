@@ -39,8 +39,10 @@ public record CopyPlan(
    * A target that passed all checks.
    *
    * @param retentionDays how long the owner wants to keep the copy of a snapshot
-   * @param bases for each disk, the snapshot in the target region from which to reuse data; empty unless the request names a base
-   * @param version the name and number that the copy gets; empty when copying a single snapshot, or if the copy has no name
+   * @param bases for each disk, the snapshot in the target region from which to reuse data; empty
+   *     unless the request names a base
+   * @param version the name and number that the copy gets; empty when copying a single snapshot, or
+   *     if the copy has no name
    * @param existing the region's image of this version. The copy replaces a failed or lost one
    */
   public record Target(

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An image that an account may copy: its own, or one that is shared with it. All APIs use its methods to decide whether a copy is allowed.
+ * An image that an account may copy: its own, or one that is shared with it. All APIs use its
+ * methods to decide whether a copy is allowed.
  *
  * @param relation whether the account owns the image or has it through a share
  */

@@ -26,7 +26,10 @@ import java.util.Set;
 record CopyVersionResolver(
     ClusterState state, AccountId account, Set<CopyOption> options, List<RegionId> targets) {
 
-  /** Returns the name and number of the copy of {@code source}, such as {@code web:7}. Empty if the copy stays unnamed, which happens with {@code ALWAYS_NEW_IMAGE} and no {@code name}. */
+  /**
+   * Returns the name and number of the copy of {@code source}, such as {@code web:7}. Empty if the
+   * copy stays unnamed, which happens with {@code ALWAYS_NEW_IMAGE} and no {@code name}.
+   */
   Optional<VersionId> of(String field, Image source, Optional<String> name, RegionId region) {
     boolean isOwn = source.account().equals(account);
     String sourceName = source.version().nameId().name();

@@ -51,9 +51,11 @@ public record DeltaBaseSelector(ClusterState state) {
   /**
    * A disk that a region will receive.
    *
-   * @param versions the version that the copy will have, followed by the version that it is copied from; empty when copying a snapshot without its image
+   * @param versions the version that the copy will have, followed by the version that it is copied
+   *     from; empty when copying a snapshot without its image
    * @param position the disk's position in the image
-   * @param content any snapshot with the incoming data; its digest and sketch are compared with those of the candidate bases
+   * @param content any snapshot with the incoming data; its digest and sketch are compared with
+   *     those of the candidate bases
    * @param senderMayRead whether the sender may learn the content of a candidate base
    */
   private record IncomingDisk(
@@ -88,8 +90,9 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Whether the access key that imported the source version may read this disk in some region.
-   * The source version is the last of {@code versions}. Empty if the journal does not say which access key imported it.
+   * Whether the access key that imported the source version may read this disk in some region. The
+   * source version is the last of {@code versions}. Empty if the journal does not say which access
+   * key imported it.
    */
   private Optional<Boolean> importerMayRead(
       AccountId account, List<VersionId> versions, Snapshot disk) {
@@ -180,7 +183,10 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Returns the snapshot against which the sending region computes the patch: its own copy of {@code disk}, the older version that the target has. Empty if there is no such copy, or if {@link #maySearch} forbids its use. Prefers the snapshot that was the base when the sender received {@code source}, because a hub still has that patch in its cache.
+   * Returns the snapshot against which the sending region computes the patch: its own copy of
+   * {@code disk}, the older version that the target has. Empty if there is no such copy, or if
+   * {@link #maySearch} forbids its use. Prefers the snapshot that was the base when the sender
+   * received {@code source}, because a hub still has that patch in its cache.
    */
   public Optional<SnapshotId> atSender(TargetCopy target, SourceSnapshot source, Snapshot disk) {
     Optional<SnapshotId> own = state.snapshot(source.snapshotId()).flatMap(Snapshot::base);
@@ -194,7 +200,10 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Whether the sender may search all of {@code disk} for data to reuse in a patch. This reveals content of {@code disk} to the sending region, and through the patch's size to whoever imported the copied version. So that region must already have the disk, and the importer, if known, must be allowed to read it.
+   * Whether the sender may search all of {@code disk} for data to reuse in a patch. This reveals
+   * content of {@code disk} to the sending region, and through the patch's size to whoever imported
+   * the copied version. So that region must already have the disk, and the importer, if known, must
+   * be allowed to read it.
    */
   private boolean maySearch(TargetCopy target, RegionId sender, Snapshot disk) {
     return maySearch(target.account(), versions(target), sender, disk);
@@ -283,7 +292,9 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Estimates which fraction (0 to 1) of {@code disk} is also in {@code other}, by comparing their sketches. Empty if either has none. An importer can forge a sketch, so that of {@code other} counts for no more pages than the snapshot really holds.
+   * Estimates which fraction (0 to 1) of {@code disk} is also in {@code other}, by comparing their
+   * sketches. Empty if either has none. An importer can forge a sketch, so that of {@code other}
+   * counts for no more pages than the snapshot really holds.
    */
   private Optional<Double> share(IncomingDisk disk, Snapshot other) {
     long pages = state.segments().plainBytes(other.snapshotId()) / PageHasher.BYTES + 1;
@@ -300,7 +311,8 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Returns the corresponding disk of the name's versions in the target region, the nearest version first, and on a tie the older one. For {@code web:7}, the order is 7, 6, 8, 5, 9.
+   * Returns the corresponding disk of the name's versions in the target region, the nearest version
+   * first, and on a tie the older one. For {@code web:7}, the order is 7, 6, 8, 5, 9.
    */
   private Stream<Snapshot> nearest(IncomingDisk disk, VersionId version) {
     ImageVersions named = new ImageVersions(state, version.nameId());

@@ -6,14 +6,18 @@ import io.sealift.model.SnapshotId;
 import java.util.Optional;
 
 /**
- * Converts between snapshot ids and the disk ids of the ECS API. Disks have no records of their own: each imported snapshot is also shown as a disk, with its id's prefix replaced by {@code d-}.
+ * Converts between snapshot ids and the disk ids of the ECS API. Disks have no records of their
+ * own: each imported snapshot is also shown as a disk, with its id's prefix replaced by {@code d-}.
  */
 public final class DiskIds {
   private static final String PREFIX = "d-";
 
   private DiskIds() {}
 
-  /** Returns the ECS disk id for an imported snapshot, or for one that {@code CreateSnapshot} took of such a disk. Empty for other copies. */
+  /**
+   * Returns the ECS disk id for an imported snapshot, or for one that {@code CreateSnapshot} took
+   * of such a disk. Empty for other copies.
+   */
   public static Optional<String> of(ClusterState state, Snapshot snapshot) {
     if (isImported(snapshot)) {
       return Optional.of(id(snapshot.snapshotId()));
@@ -21,7 +25,10 @@ public final class DiskIds {
     return state.snapshots().takenOf(snapshot).map(DiskIds::id);
   }
 
-  /** Resolves a disk id of the ECS API to the account's imported snapshot, which has the same id apart from the prefix. Empty if there is none. */
+  /**
+   * Resolves a disk id of the ECS API to the account's imported snapshot, which has the same id
+   * apart from the prefix. Empty if there is none.
+   */
   static Optional<Snapshot> find(AccountScopedLookup owned, String diskId) {
     return diskId.startsWith(PREFIX)
         ? owned

@@ -17,9 +17,11 @@ import java.util.Optional;
  * An import that passed all checks.
  *
  * @param transfer the transfer mode for the upload; the user can override it in the client
- * @param bases the snapshots in the region from which to reuse data; empty unless the request names a base
+ * @param bases the snapshots in the region from which to reuse data; empty unless the request names
+ *     a base
  * @param version empty for an image without a name
- * @param seed present if the import adds an existing version to the region, instead of creating a new one
+ * @param seed present if the import adds an existing version to the region, instead of creating a
+ *     new one
  */
 public record ImportPlan(
     RequestToken token,

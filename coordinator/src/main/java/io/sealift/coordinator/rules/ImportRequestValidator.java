@@ -91,7 +91,10 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
         seed);
   }
 
-  /** Refuses a new version with the same build as a withdrawn one. Otherwise, running a CI job again would publish the withdrawn content under a new number. */
+  /**
+   * Refuses a new version with the same build as a withdrawn one. Otherwise, running a CI job again
+   * would publish the withdrawn content under a new number.
+   */
   static void requireNotWithdrawn(ClusterState state, ImageNameId id, String field, Build wanted) {
     for (ImageNameRecord.WithdrawnBuild withdrawn : ImageNameRecord.of(state, id).withdrawn()) {
       if (wanted.matches(withdrawn.build())) {

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Manages the read-only ({@code pull}) access keys that machines get when they join a region. They are disabled when the
- * region is removed or its machine is replaced.
+ * Manages the read-only ({@code pull}) access keys that machines get when they join a region. They
+ * are disabled when the region is removed or its machine is replaced.
  */
 public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   private static final String FIELD = "imagesOf";
@@ -50,7 +50,9 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Returns the account that owns the access keys of the region's joined machines; empty unless there is exactly one. Normally the last join token names this account, but Sealift 0.1.0 dropped the tokens during a restore.
+   * Returns the account that owns the access keys of the region's joined machines; empty unless
+   * there is exactly one. Normally the last join token names this account, but Sealift 0.1.0
+   * dropped the tokens during a restore.
    */
   private Optional<AccountId> accountOfKeys() {
     // If the region's machine was replaced, include disabled access keys, because the replacement
@@ -99,8 +101,10 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Gives a joining machine a {@code pull} access key, reusing its earlier key if that key belongs to this region, is enabled, and expires no sooner than a new one would. The machine need not prove that it owns the earlier key, because no secret is
-   * returned for it. The id of the new or reused key is returned in {@link CatalogChange#subject}.
+   * Gives a joining machine a {@code pull} access key, reusing its earlier key if that key belongs
+   * to this region, is enabled, and expires no sooner than a new one would. The machine need not
+   * prove that it owns the earlier key, because no secret is returned for it. The id of the new or
+   * reused key is returned in {@link CatalogChange#subject}.
    *
    * @param expiresAt the new key's expiry, taken from the access key that created the join token
    */

@@ -20,7 +20,9 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   private static final int MAX_CHARACTERS = 131_072;
 
   /**
-   * The most bytes that one account's keys may take in the key ring file, because a backup of that file holds only 540 KiB. Usage is estimated with {@link #KEY_BYTES} per key and {@link #VERSION_BYTES} per key version.
+   * The most bytes that one account's keys may take in the key ring file, because a backup of that
+   * file holds only 540 KiB. Usage is estimated with {@link #KEY_BYTES} per key and {@link
+   * #VERSION_BYTES} per key version.
    */
   private static final int MAX_BYTES = 400 << 10;
 

@@ -63,7 +63,9 @@ public final class ReadSourceSelector {
   }
 
   /**
-   * Returns the error that a site gives to hosts that read this finished image: its key is unusable, or it is lost. Empty if the site may serve it. An outage of the store or key ring causes no error here, because the site knows sooner than the journal when the outage is over.
+   * Returns the error that a site gives to hosts that read this finished image: its key is
+   * unusable, or it is lost. Empty if the site may serve it. An outage of the store or key ring
+   * causes no error here, because the site knows sooner than the journal when the outage is over.
    */
   public static Optional<Refusal> refusalAtSite(ClusterState state, Image image) {
     try {
@@ -110,7 +112,10 @@ public final class ReadSourceSelector {
         .orElse(source);
   }
 
-  /** Returns the owner's other copies of this image: images with the same disk digests, but stored in other snapshots. */
+  /**
+   * Returns the owner's other copies of this image: images with the same disk digests, but stored
+   * in other snapshots.
+   */
   private static Stream<Image> copies(ClusterState state, Image image) {
     List<DiskDigest> digests = image.disks(state).map(Snapshot::digest).toList();
     return image
@@ -123,7 +128,9 @@ public final class ReadSourceSelector {
   }
 
   /**
-   * Returns the image at the hub from which this unfinished image is being copied; empty if no hub is used. Readers need it because the job's original source might be unreachable from their region.
+   * Returns the image at the hub from which this unfinished image is being copied; empty if no hub
+   * is used. Readers need it because the job's original source might be unreachable from their
+   * region.
    */
   private static Optional<Image> atHub(ClusterState state, Image image) {
     return state

@@ -74,7 +74,10 @@ public record ReplicationPlanner(
   /** A running job is creating the region's image. */
   public record Running() implements ReplicaStatus {}
 
-  /** The region lacks the version, and {@code plan} is a validated copy of it. The caller must still check that the region has a running agent, and is not busy with another version. */
+  /**
+   * The region lacks the version, and {@code plan} is a validated copy of it. The caller must still
+   * check that the region has a running agent, and is not busy with another version.
+   */
   public record ReadyToStart(CopyPlan plan, int tries) implements ReplicaStatus {}
 
   /**
@@ -98,7 +101,8 @@ public record ReplicationPlanner(
   }
 
   /**
-   * Returns the regions that cannot get the version until a user acts, each with the reason, sorted by region id.
+   * Returns the regions that cannot get the version until a user acts, each with the reason, sorted
+   * by region id.
    */
   public Map<RegionId, Blocked> stuckRegions(VersionId version, List<RegionId> regions) {
     Map<RegionId, Blocked> stuck = new TreeMap<>();
@@ -262,7 +266,9 @@ public record ReplicationPlanner(
   }
 
   /**
-   * Returns the version's images that the region may copy directly, without a hub in between. Images that the region cannot connect to, or that have sent it data with a wrong digest, are returned only if there are no others.
+   * Returns the version's images that the region may copy directly, without a hub in between.
+   * Images that the region cannot connect to, or that have sent it data with a wrong digest, are
+   * returned only if there are no others.
    */
   public List<Image> sources(VersionId version, RegionId region) {
     List<Image> allowed =

@@ -16,7 +16,10 @@ import io.sealift.protocol.api.JobState;
 public final class ReplicationRetryPolicy {
   private ReplicationRetryPolicy() {}
 
-  /** Whether the last job that the replication rule started to copy the version to the region was cancelled. */
+  /**
+   * Whether the last job that the replication rule started to copy the version to the region was
+   * cancelled.
+   */
   public static boolean isAwaited(ClusterState state, VersionId version, RegionId region) {
     return Version.of(state, version)
         .copyTo(region)

@@ -87,7 +87,8 @@ public final class RequestFieldValidator {
   }
 
   /**
-   * Checks that a name has 2 to 128 allowed characters, contains no URL, and does not start with {@code acs:} or {@code aliyun}.
+   * Checks that a name has 2 to 128 allowed characters, contains no URL, and does not start with
+   * {@code acs:} or {@code aliyun}.
    *
    * @throws RefusedException with {@code MALFORMED_NAME}
    */
@@ -179,7 +180,10 @@ public final class RequestFieldValidator {
     }
   }
 
-  /** Checks tags that are added to an existing object. Unlike in {@link #newTags}, a value may start with {@code acs:} or {@code aliyun}; a key still must not. */
+  /**
+   * Checks tags that are added to an existing object. Unlike in {@link #newTags}, a value may start
+   * with {@code acs:} or {@code aliyun}; a key still must not.
+   */
   static void addedTags(String field, Map<String, String> tags) {
     if (tags.size() > MAX_TAGS) {
       throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, tags.size());

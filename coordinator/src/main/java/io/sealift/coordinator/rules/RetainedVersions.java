@@ -197,9 +197,11 @@ public record RetainedVersions(
   }
 
   /**
-   * Whether the image's region has no usable image of a newer version of the same name. If this image is released, only newer released versions count.
- *
- * <p>Always false if the image is withdrawn or unsigned, or if it is unreleased and its region is outside the replication rule.
+   * Whether the image's region has no usable image of a newer version of the same name. If this
+   * image is released, only newer released versions count.
+   *
+   * <p>Always false if the image is withdrawn or unsigned, or if it is unreleased and its region is
+   * outside the replication rule.
    */
   public static boolean advancesRegion(ImageVersions named, Image image) {
     Version own = Version.of(named.state(), image.version());

@@ -64,9 +64,12 @@ public record SeedImport(Image original, Optional<Image> replaced) {
   }
 
   /**
-   * Returns the image that this seed replaces, if it can be deleted at the start of the import instead of at its end.
- *
- * <p>Empty for a lost image if the version has no available image elsewhere. If the lost image were already deleted, cancelling the import could leave the version without any image. That would delete the version, its signatures and its replication rule.
+   * Returns the image that this seed replaces, if it can be deleted at the start of the import
+   * instead of at its end.
+   *
+   * <p>Empty for a lost image if the version has no available image elsewhere. If the lost image
+   * were already deleted, cancelling the import could leave the version without any image. That
+   * would delete the version, its signatures and its replication rule.
    */
   public Optional<Image> replacedAtOnce() {
     return replaced.filter(old -> !old.isFinished() || original.status() == ImageStatus.AVAILABLE);

@@ -50,7 +50,9 @@ public final class VersionNumbering {
 
   /**
    * Estimates the highest version number in stores that have not been read since a restore or a
-   * loss of the journal; 0 if all were read. The estimate is the backup's highest number plus {@link #RESTORE_GAP}. It does not depend on the time, because clocks can be wrong after a restore.
+   * loss of the journal; 0 if all were read. The estimate is the backup's highest number plus
+   * {@link #RESTORE_GAP}. It does not depend on the time, because clocks can be wrong after a
+   * restore.
    */
   private static int highestUnknown(ClusterState state) {
     return Restore.of(state)
@@ -64,7 +66,9 @@ public final class VersionNumbering {
   }
 
   /**
-   * Whether the journal was restored from a backup, and a store has snapshots that cannot be read because their key is unusable. They might use version numbers that the backup lacks. A journal that was never restored knows all numbers anyway.
+   * Whether the journal was restored from a backup, and a store has snapshots that cannot be read
+   * because their key is unusable. They might use version numbers that the backup lacks. A journal
+   * that was never restored knows all numbers anyway.
    */
   private static boolean hasUnreadAfterRestore(ClusterState state) {
     return state.find(FinishedRestore.KEY).isPresent()
@@ -72,7 +76,9 @@ public final class VersionNumbering {
   }
 
   /**
-   * Whether every region's store has been read completely since the restore, so that all used version numbers are known. A {@link Restore} record is deleted once it is confirmed and all stores are read. So a confirmed record that still exists means that a store is unread.
+   * Whether every region's store has been read completely since the restore, so that all used
+   * version numbers are known. A {@link Restore} record is deleted once it is confirmed and all
+   * stores are read. So a confirmed record that still exists means that a store is unread.
    */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()

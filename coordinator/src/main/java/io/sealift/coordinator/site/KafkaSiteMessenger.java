@@ -30,7 +30,10 @@ import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the coordinator's messages to the sites through Kafka. Periodically runs the {@link ViewPublisher}, and sends the roll calls that wake idle agents. */
+/**
+ * Sends the coordinator's messages to the sites through Kafka. Periodically runs the {@link
+ * ViewPublisher}, and sends the roll calls that wake idle agents.
+ */
 public final class KafkaSiteMessenger implements ViewPublisher.StateSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaSiteMessenger.class);
   private static final Duration STEP = Duration.ofMillis(50);

@@ -107,7 +107,8 @@ final class UnsignedSiteView {
 
   /**
    * Signs the images and revocations in one page of the view, and returns the page for sending.
-   * {@code number} is the page's index and {@code id} its content hash, both as listed by {@link #head}.
+   * {@code number} is the page's index and {@code id} its content hash, both as listed by {@link
+   * #head}.
    */
   ViewPage page(int number, String id, TextSigner signer) {
     Page page = Objects.requireNonNull(pages.get(number));

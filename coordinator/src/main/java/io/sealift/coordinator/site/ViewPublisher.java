@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ViewPublisher {
 
-  /** Gives read access to the engine's cluster state. Readers never see a half-applied transaction. */
+  /**
+   * Gives read access to the engine's cluster state. Readers never see a half-applied transaction.
+   */
   public interface StateSource {
     /** Returns a counter that grows with each journal change that may affect a site's view. */
     long changes();

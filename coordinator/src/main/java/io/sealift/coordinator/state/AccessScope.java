@@ -34,9 +34,10 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
 
   /**
    * Whether the scope allows listing and reading the image. The account's own access to the image
-   * must be checked separately. Always false for an upload-only ({@code seed}) key, so that code which does not handle such keys denies them access.
- *
- * @param holder the account that owns the access key
+   * must be checked separately. Always false for an upload-only ({@code seed}) key, so that code
+   * which does not handle such keys denies them access.
+   *
+   * @param holder the account that owns the access key
    */
   public boolean covers(AccountId holder, Image image) {
     return readsIn(image.region()) && covers(holder, image.version().nameId());

@@ -73,7 +73,10 @@ public record Account(
       Optional<RegionId> joinedRegion,
       Optional<Boolean> kafka)
       implements AccountStoredAccessKeyBuilder.With {
-    /** Creates an ordinary access key, which belongs neither to a joined machine nor to a Kafka producer. */
+    /**
+     * Creates an ordinary access key, which belongs neither to a joined machine nor to a Kafka
+     * producer.
+     */
     public StoredAccessKey(
         String id,
         String sealedSecret,

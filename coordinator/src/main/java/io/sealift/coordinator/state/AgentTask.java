@@ -22,7 +22,9 @@ import java.util.Optional;
  * @param failures the number of failed attempts since {@code furthest} last increased
  * @param furthest the most plain bytes that a failed attempt has finished
  * @param phase whether the task is published, or waits to be published again
- * @param phaseSince when the task was published or, while it waits, the earliest time to publish it again. Measured by {@code EngineClock}, which stops while no engine runs, and so lags behind the wall clock
+ * @param phaseSince when the task was published or, while it waits, the earliest time to publish it
+ *     again. Measured by {@code EngineClock}, which stops while no engine runs, and so lags behind
+ *     the wall clock
  * @param outage the outage that currently blocks the task, if any
  */
 @JsonTypeName("task")
@@ -57,7 +59,9 @@ public record AgentTask(
   }
 
   /**
-   * Whether the task waits for an outage to end, such as an unreachable source. The field {@code outage} is also set when an agent just hands the task back. That does not count here, because it does not affect the target's other tasks.
+   * Whether the task waits for an outage to end, such as an unreachable source. The field {@code
+   * outage} is also set when an agent just hands the task back. That does not count here, because
+   * it does not affect the target's other tasks.
    */
   public boolean isBlocked() {
     return outage.filter(by -> by.code().isOutage()).isPresent();

@@ -69,7 +69,9 @@ public record ClockReading(
   }
 
   /**
-   * Returns the current time in a form that is safe for deletions even if the wall clock has just jumped. This is {@code now}, clamped between the journal's last trusted clock reading and two {@link #INTERVAL}s after it.
+   * Returns the current time in a form that is safe for deletions even if the wall clock has just
+   * jumped. This is {@code now}, clamped between the journal's last trusted clock reading and two
+   * {@link #INTERVAL}s after it.
    */
   public static Instant confirmed(EntityLookup state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
@@ -78,13 +80,17 @@ public record ClockReading(
   }
 
   /**
-   * Returns how far the wall clock has recently jumped, positive for forward. Zero once the engine has run long enough to accept the new time as correct.
+   * Returns how far the wall clock has recently jumped, positive for forward. Zero once the engine
+   * has run long enough to accept the new time as correct.
    */
   public Duration jump() {
     return Duration.between(confirmed, wallClock);
   }
 
-  /** Converts a time of the {@code EngineClock}, which stops while no engine runs, to wall-clock time for display. */
+  /**
+   * Converts a time of the {@code EngineClock}, which stops while no engine runs, to wall-clock
+   * time for display.
+   */
   public static Instant timeOfDay(EntityLookup state, Instant time) {
     return of(state)
         .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))

@@ -42,7 +42,8 @@ public record FollowingHost(
   }
 
   /**
-   * Returns a suggested {@code image follow} command for a machine that replaces this host. Values that the host did not report are placeholders, as in {@code web --into proxmox:STORAGE}.
+   * Returns a suggested {@code image follow} command for a machine that replaces this host. Values
+   * that the host did not report are placeholders, as in {@code web --into proxmox:STORAGE}.
    */
   public Remedy followCommand() {
     String kind = report.entry().substring(report.entry().lastIndexOf('-') + 1);
@@ -66,7 +67,9 @@ public record FollowingHost(
   }
 
   /**
-   * Returns the time until which a newer report from this host could have arrived: when its site went offline, or else the engine's last clock reading. The report's age is measured up to this {@code EngineClock} time, so that a site's outage does not make the host look silent.
+   * Returns the time until which a newer report from this host could have arrived: when its site
+   * went offline, or else the engine's last clock reading. The report's age is measured up to this
+   * {@code EngineClock} time, so that a site's outage does not make the host look silent.
    */
   public Instant knownUntil(EntityLookup state) {
     return RegionAbsence.of(state, report.region())

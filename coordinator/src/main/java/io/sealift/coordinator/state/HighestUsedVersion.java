@@ -3,7 +3,10 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
- * Prevents the reuse of version numbers that were assigned after the restored backup was made. Holds the highest number of an image name that a site has proved to exist; new versions get higher numbers. Unlike {@link ImageNameRecord#deletedUpTo}, it does not mark versions as deleted, so they can still be recovered.
+ * Prevents the reuse of version numbers that were assigned after the restored backup was made.
+ * Holds the highest number of an image name that a site has proved to exist; new versions get
+ * higher numbers. Unlike {@link ImageNameRecord#deletedUpTo}, it does not mark versions as deleted,
+ * so they can still be recovered.
  */
 @JsonTypeName("used-number")
 public record HighestUsedVersion(ImageNameId id, int number) implements Entity {

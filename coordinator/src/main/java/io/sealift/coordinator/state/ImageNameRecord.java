@@ -43,7 +43,8 @@ public record ImageNameRecord(
    * decision. See {@link VersionWithdrawalHistory}.
    *
    * @param sequence grows with each release or withdrawal
- * @param takenBackUpTo the highest version number that hosts must roll back from; 0 if there is none
+   * @param takenBackUpTo the highest version number that hosts must roll back from; 0 if there is
+   *     none
    */
   public record DecisionCounter(long sequence, int takenBackUpTo) {
     public static final DecisionCounter NOTHING = new DecisionCounter(0, 0);
@@ -71,7 +72,9 @@ public record ImageNameRecord(
   }
 
   /**
-   * Returns a copy that counts one more release or withdrawal, so that hosts can tell newer decisions from older ones. The counter rises at least to the current Unix time in seconds, so that no value is used twice even if Kafka's data is rolled back.
+   * Returns a copy that counts one more release or withdrawal, so that hosts can tell newer
+   * decisions from older ones. The counter rises at least to the current Unix time in seconds, so
+   * that no value is used twice even if Kafka's data is rolled back.
    *
    * @param takenBack the number of the version that hosts must roll back from; 0 if there is none
    */

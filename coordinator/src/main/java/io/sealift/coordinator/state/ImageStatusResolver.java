@@ -6,7 +6,10 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Computes the status that users see for an image. The journal stores only the state of the image's own data, such as {@code DAMAGED}. Statuses such as {@code UNREACHABLE}, {@code KEY_DISABLED} and {@code DEPRECATED} are derived from its region, key and attributes. So disabling a key or losing a store needs no update of every image's record.
+ * Computes the status that users see for an image. The journal stores only the state of the image's
+ * own data, such as {@code DAMAGED}. Statuses such as {@code UNREACHABLE}, {@code KEY_DISABLED} and
+ * {@code DEPRECATED} are derived from its region, key and attributes. So disabling a key or losing
+ * a store needs no update of every image's record.
  */
 public final class ImageStatusResolver {
   /**

@@ -22,8 +22,9 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
    * @param id the SHA-256 of the token
    * @param createdWith the id of the access key with which the administrator created the token
    * @param usedBy the SHA-256 of the public key of the machine that has used the token
-   * @param imagesOf the account in which the joining machine gets an access key to read images; empty if it gets none
- * @param accessKeyId the id of that access key, once the token has been used
+   * @param imagesOf the account in which the joining machine gets an access key to read images;
+   *     empty if it gets none
+   * @param accessKeyId the id of that access key, once the token has been used
    */
   public record Token(
       String id,
@@ -64,7 +65,9 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
   }
 
   /**
-   * Returns a copy in which no join token works. The newest token stays, expired and with a blank id, only to remember {@code imagesOf}: by default, the next token gives access to the same account's images.
+   * Returns a copy in which no join token works. The newest token stays, expired and with a blank
+   * id, only to remember {@code imagesOf}: by default, the next token gives access to the same
+   * account's images.
    */
   public JoinTokens voided() {
     return with(

@@ -14,7 +14,8 @@ public record JournalRevision(String term, long revision) implements Entity {
   public static final String KEY = "engine/revision";
 
   /**
-   * The key prefixes of the records that do not advance the revision, because they change with each step of a copy and are in no site's view.
+   * The key prefixes of the records that do not advance the revision, because they change with each
+   * step of a copy and are in no site's view.
    */
   private static final List<String> UNCOUNTED =
       List.of(SealedSegment.KIND, AgentTask.KIND, TargetCopy.KIND, CopyJob.KIND);

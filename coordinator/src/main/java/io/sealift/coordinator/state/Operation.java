@@ -61,7 +61,10 @@ public record Operation(
         Optional.empty());
   }
 
-  /** Whether this operation reads a whole image, which only a verification does. That takes long, so such operations are queued instead of starting at once. */
+  /**
+   * Whether this operation reads a whole image, which only a verification does. That takes long, so
+   * such operations are queued instead of starting at once.
+   */
   public boolean readsImage() {
     return kind instanceof Verification;
   }
@@ -115,14 +118,17 @@ public record Operation(
   }
 
   /**
-   * An operation that corrects the journal's records of a region from the region's store and key ring.
+   * An operation that corrects the journal's records of a region from the region's store and key
+   * ring.
    *
    * @param newer the snapshots that were committed during the rebuild, and so may be missing from
    *     the agent's listing
    * @param automatic whether the engine started this rebuild because a previously unusable key
    *     became usable
-   * @param adopt the ids of catalogue entries that the administrator accepts although no coordinator has signed them; an id is removed once its entry is found in a manifest
- * @param foundUnsigned whether the rebuild has skipped an unsigned entry because {@code adopt} did not list it
+   * @param adopt the ids of catalogue entries that the administrator accepts although no
+   *     coordinator has signed them; an id is removed once its entry is found in a manifest
+   * @param foundUnsigned whether the rebuild has skipped an unsigned entry because {@code adopt}
+   *     did not list it
    */
   @RecordBuilder
   public record Rebuild(
@@ -154,7 +160,10 @@ public record Operation(
     }
   }
 
-  /** Whether an operation applies its changes ({@code ADD}), or is a dry run that only reports them ({@code TELL}). */
+  /**
+   * Whether an operation applies its changes ({@code ADD}), or is a dry run that only reports them
+   * ({@code TELL}).
+   */
   public enum Effect {
     ADD,
     TELL

@@ -18,7 +18,9 @@ public record RateLimit(long bytesPerSecond) {
   }
 
   /**
-   * Returns each agent's share of the limit, in bytes per second. If the limit allows fewer concurrent segments than there are agents, it is divided by the number of segments, because the other agents have nothing to copy.
+   * Returns each agent's share of the limit, in bytes per second. If the limit allows fewer
+   * concurrent segments than there are agents, it is divided by the number of segments, because the
+   * other agents have nothing to copy.
    */
   public long shareOf(int agents) {
     return bytesPerSecond / Math.max(1, Math.min(agents, segmentsAtOnce()));

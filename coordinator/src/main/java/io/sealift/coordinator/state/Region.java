@@ -65,7 +65,9 @@ public record Region(RegionId region, int generation, Status status, Optional<In
   }
 
   /**
-   * Returns the record after the region's machine was replaced. The generation grows, at least to {@code lowestGeneration}. Agents' certificates name the generation, so those of the old machine stop working.
+   * Returns the record after the region's machine was replaced. The generation grows, at least to
+   * {@code lowestGeneration}. Agents' certificates name the generation, so those of the old machine
+   * stop working.
    */
   public Region replaced(int lowestGeneration, Instant now) {
     return new Region(

@@ -37,7 +37,9 @@ public record RegionKey(
   }
 
   /**
-   * Returns a copy updated with the key metadata that an agent has reported. If the agent's key ring lacks versions of this key, the reported versions and rotation interval are ignored: such a ring cannot rotate the key, so the journal's values are still current.
+   * Returns a copy updated with the key metadata that an agent has reported. If the agent's key
+   * ring lacks versions of this key, the reported versions and rotation interval are ignored: such
+   * a ring cannot rotate the key, so the journal's values are still current.
    */
   public RegionKey described(KeyDescription reported) {
     return new RegionKey(
@@ -123,7 +125,9 @@ public record RegionKey(
   }
 
   /**
-   * Returns a copy that adds the key versions after the current one, up to {@code last}, as permanently lost. Used when an administrator gives up versions that stored snapshots name, but that neither the journal nor the key ring has.
+   * Returns a copy that adds the key versions after the current one, up to {@code last}, as
+   * permanently lost. Used when an administrator gives up versions that stored snapshots name, but
+   * that neither the journal nor the key ring has.
    */
   public RegionKey lostUpTo(int last, Instant now) {
     int first = description.version() + 1;

@@ -30,7 +30,9 @@ public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, in
   }
 
   /**
-   * Returns the rate limit that the region's bandwidth calendar sets at {@code now}. The result also says how many agents share the rate equally: all {@code agents}, but no more than the number of segments that can be copied at once, because an idle agent would waste its share.
+   * Returns the rate limit that the region's bandwidth calendar sets at {@code now}. The result
+   * also says how many agents share the rate equally: all {@code agents}, but no more than the
+   * number of segments that can be copied at once, because an idle agent would waste its share.
    */
   public static RegionRateLimit at(
       EntityLookup state, RegionId region, int agents, int dispatchedSegments, Instant now) {

@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The settings and the progress of a region's scrub. A pass checks the region's snapshots for damage, from the oldest to the newest. One cursor therefore describes its progress, and no record per snapshot is needed.
+ * The settings and the progress of a region's scrub. A pass checks the region's snapshots for
+ * damage, from the oldest to the newest. One cursor therefore describes its progress, and no record
+ * per snapshot is needed.
  *
  * @param everySeconds the time from the start of one pass to the start of the next; 0 for never
  * @param bytesPerSecond the limit for reading while no copy uses the region
@@ -49,7 +51,10 @@ public record Scrub(
     }
   }
 
-  /** A finished run of the scrub over the region's snapshots. {@code unchecked} counts those that it could not check. */
+  /**
+   * A finished run of the scrub over the region's snapshots. {@code unchecked} counts those that it
+   * could not check.
+   */
   public record FinishedPass(Instant startedAt, Instant endedAt, long unchecked) {}
 
   public static Scrub of(EntityLookup state, RegionId region) {

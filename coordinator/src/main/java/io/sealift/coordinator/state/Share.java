@@ -67,7 +67,9 @@ public record Share(String id, Subject subject, AccountId account, Instant since
   }
 
   /**
-   * Returns the shares of a single image, or all shares of an image name, ordered by the receiving account. A version number in {@code subject} is ignored: {@code web:7} also finds the shares of {@code web} and {@code web:8}.
+   * Returns the shares of a single image, or all shares of an image name, ordered by the receiving
+   * account. A version number in {@code subject} is ignored: {@code web:7} also finds the shares of
+   * {@code web} and {@code web:8}.
    */
   public static List<Share> under(EntityLookup state, Subject subject) {
     return List.copyOf(state.all(Share.class, subject.keyPrefix()));

@@ -64,13 +64,17 @@ public record Snapshot(
     return KIND + snapshotId;
   }
 
-  /** Returns the fields that agents get in their tasks: id, geometry, digest, compression and source. */
+  /**
+   * Returns the fields that agents get in their tasks: id, geometry, digest, compression and
+   * source.
+   */
   public SnapshotPlan plan() {
     return new SnapshotPlan(snapshotId, geometry, digest, compressed, source);
   }
 
   /**
-   * Returns the range of segments that an agent must check to verify the whole snapshot. Empty until the snapshot's manifest is written.
+   * Returns the range of segments that an agent must check to verify the whole snapshot. Empty
+   * until the snapshot's manifest is written.
    */
   public Optional<SnapshotVerificationRange> wholeCheck() {
     return committed.map(data -> SnapshotVerificationRange.of(data, digest));

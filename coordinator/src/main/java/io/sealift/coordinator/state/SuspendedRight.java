@@ -16,7 +16,8 @@ public sealed interface SuspendedRight extends Entity {
   AccountId account();
 
   /**
-   * Returns how this right is shown to administrators: the id for an access key, {@code region:NAME} for a region, or {@code IMAGE:ACCOUNT} for a share.
+   * Returns how this right is shown to administrators: the id for an access key, {@code
+   * region:NAME} for a region, or {@code IMAGE:ACCOUNT} for a share.
    */
   String name();
 
@@ -69,7 +70,9 @@ public sealed interface SuspendedRight extends Entity {
   }
 
   /**
-   * A region from the backup that an administrator had added, and might have removed since. Until the restore is confirmed, no Kafka ACLs are created for its agents, so a removed region does not regain access.
+   * A region from the backup that an administrator had added, and might have removed since. Until
+   * the restore is confirmed, no Kafka ACLs are created for its agents, so a removed region does
+   * not regain access.
    */
   @JsonTypeName("suspended-region")
   record SuspendedRegion(RegionId region) implements SuspendedRight {

@@ -83,13 +83,17 @@ public record TargetCopy(
         .map(SourceSnapshot::region);
   }
 
-  /** Returns the digest of the image that this target creates. Empty if that image has failed or was deleted. */
+  /**
+   * Returns the digest of the image that this target creates. Empty if that image has failed or was
+   * deleted.
+   */
   public Optional<ImageDigest> digest(EntityLookup cluster) {
     return image(cluster).flatMap(image -> image.digest(cluster));
   }
 
   /**
-   * Returns who is recorded as the reporter if this copy receives data that does not match its digest: the copy's account and region.
+   * Returns who is recorded as the reporter if this copy receives data that does not match its
+   * digest: the copy's account and region.
    */
   public DigestMismatch.Reporter reporter() {
     return DigestMismatch.Reporter.ofRegion(account, region);

@@ -28,7 +28,10 @@ public sealed interface TargetState {
     return StrictJson.nameOf(getClass());
   }
 
-  /** Whether the target has ended: it is available, failed or cancelled. A user can still retry a failed one. */
+  /**
+   * Whether the target has ended: it is available, failed or cancelled. A user can still retry a
+   * failed one.
+   */
   default boolean isEnd() {
     return this instanceof Available || this instanceof CreateFailed || this instanceof Cancelled;
   }

@@ -7,7 +7,10 @@ import java.util.Optional;
 
 /**
  * Marks an image name as awaiting an administrator's confirmation. This happens when an encryption
- * key becomes usable again, and an automatic rebuild recovers images of the name. The recovered versions have lost their pins and withdrawals, which manifests do not record. So the name's replication rule is paused, or it might delete or release the wrong ones. Other rules keep running; otherwise any user could pause them all by enabling a key.
+ * key becomes usable again, and an automatic rebuild recovers images of the name. The recovered
+ * versions have lost their pins and withdrawals, which manifests do not record. So the name's
+ * replication rule is paused, or it might delete or release the wrong ones. Other rules keep
+ * running; otherwise any user could pause them all by enabling a key.
  *
  * @param since the start time of the rebuild that recovered the first image
  */

@@ -38,7 +38,10 @@ public record UnusableReason(ImageStatus status, String reason) {
     };
   }
 
-  /** Returns why agents cannot reach or decrypt the snapshot now: its region's store or key ring is missing, or its key is unusable. Does not consider damaged or lost files. */
+  /**
+   * Returns why agents cannot reach or decrypt the snapshot now: its region's store or key ring is
+   * missing, or its key is unusable. Does not consider damaged or lost files.
+   */
   public static Optional<UnusableReason> ofAccess(EntityLookup state, Snapshot snapshot) {
     return ofRegion(state, snapshot.region())
         .or(() -> ofKey(state, snapshot.keyReference(), Stream.of(snapshot)));

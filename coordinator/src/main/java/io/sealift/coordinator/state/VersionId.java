@@ -29,7 +29,9 @@ public record VersionId(ImageNameId nameId, int number) implements Comparable<Ve
     return number >= 1 && number <= MAX_NUMBER;
   }
 
-  /** Returns {@code IMAGE_ID:1}, the placeholder version of an image that the user has not named. */
+  /**
+   * Returns {@code IMAGE_ID:1}, the placeholder version of an image that the user has not named.
+   */
   public static VersionId unnamed(AccountId account, ImageId image) {
     return new ImageNameId(account, image.value()).version(1);
   }

@@ -7,9 +7,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("gate")
 class KmsTimeoutTest {
-@Test void aKeyChangeThatNoAgentAnswersIsAnOutageAndNoInternalError(@TempDir Path directory) throws Exception {
-try (ApiFixture api = new ApiFixture(directory)) {
-api.engine.decides((account, command) -> FakeEngine.accepted("j-1"));
+  @Test
+  void aKeyChangeThatNoAgentAnswersIsAnOutageAndNoInternalError(@TempDir Path directory)
+      throws Exception {
+    try (ApiFixture api = new ApiFixture(directory)) {
+      api.engine.decides((account, command) -> FakeEngine.accepted("j-1"));
 
-RpcClient.assertRefused(new RpcClient(api).getSigned("CreateKey", "Version", "2016-01-20", "RegionId", "east"), 503, "ServiceUnavailableTemporary");
-}}}
+      RpcClient.assertRefused(
+          new RpcClient(api).getSigned("CreateKey", "Version", "2016-01-20", "RegionId", "east"),
+          503,
+          "ServiceUnavailableTemporary");
+    }
+  }
+}

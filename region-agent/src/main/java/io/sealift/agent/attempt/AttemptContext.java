@@ -134,7 +134,10 @@ public final class AttemptContext implements StopSignal {
     afterReport.run();
   }
 
-  /** Sets the action to run once Kafka has acknowledged the next {@link #publish}. Replaces any earlier action. */
+  /**
+   * Sets the action to run once Kafka has acknowledged the next {@link #publish}. Replaces any
+   * earlier action.
+   */
   public void afterReport(Runnable action) {
     afterReport = action;
   }

@@ -66,9 +66,11 @@ public final class AttemptMetrics {
   }
 
   /**
-   * Counts a finished segment in the metric of processed bytes. All-zero blocks are counted separately, under the tag value {@code zero}.
- *
- * @param path the tag value for the other blocks, which says how they arrived, such as {@code copied}
+   * Counts a finished segment in the metric of processed bytes. All-zero blocks are counted
+   * separately, under the tag value {@code zero}.
+   *
+   * @param path the tag value for the other blocks, which says how they arrived, such as {@code
+   *     copied}
    */
   public void written(String path, SegmentReceipt receipt, SnapshotGeometry geometry) {
     bytes(path).increment((double) receipt.plainBytes());

@@ -14,8 +14,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A fair semaphore that limits how many attempts run at once. Two kinds of attempts do not count: hung ones that were abandoned, and up to {@code mostBeside} attempts of jobs with a bandwidth limit, which mostly wait. So setting or removing a running job's bandwidth limit can change the number of free slots. Slots are granted in the order of the requests.
- * Safe for use by many threads.
+ * A fair semaphore that limits how many attempts run at once. Two kinds of attempts do not count:
+ * hung ones that were abandoned, and up to {@code mostBeside} attempts of jobs with a bandwidth
+ * limit, which mostly wait. So setting or removing a running job's bandwidth limit can change the
+ * number of free slots. Slots are granted in the order of the requests. Safe for use by many
+ * threads.
  */
 public final class CopySlots {
   private final int count;
@@ -42,7 +45,8 @@ public final class CopySlots {
   }
 
   /**
-   * Returns the number of free slots. It can be negative: attempts of a rate-limited job can run without a slot, but count as soon as the rate limit is removed.
+   * Returns the number of free slots. It can be negative: attempts of a rate-limited job can run
+   * without a slot, but count as soon as the rate limit is removed.
    */
   public synchronized int free() {
     long beside = working().filter(isLimited).limit(mostBeside).count();
@@ -53,7 +57,10 @@ public final class CopySlots {
     return holders.stream().filter(holder -> !holder.attempt().isGivenUp()).map(Holder::job);
   }
 
-  /** Returns the number of running attempts, including rate-limited ones that use no slot. Abandoned hung attempts do not count. */
+  /**
+   * Returns the number of running attempts, including rate-limited ones that use no slot. Abandoned
+   * hung attempts do not count.
+   */
   public synchronized int held() {
     return (int) working().count();
   }

@@ -71,7 +71,10 @@ public final class LinkConnectionScaler {
     return used;
   }
 
-  /** Registers an attempt that starts to download, and counts its first connection, which no limit applies to. {@code nanos} is the current time. */
+  /**
+   * Registers an attempt that starts to download, and counts its first connection, which no limit
+   * applies to. {@code nanos} is the current time.
+   */
   public synchronized void begin(CopyJobId job, AttemptId attempt, long nanos) {
     if (used == 0) {
       measureFrom(nanos);
@@ -95,7 +98,8 @@ public final class LinkConnectionScaler {
 
   /**
    * Reserves an extra connection for the attempt if the link needs one, and returns whether it did.
-   * Only a job's oldest attempt gets extra connections. With equal shares, all its attempts would end together, and the link would be idle until the next ones start.
+   * Only a job's oldest attempt gets extra connections. With equal shares, all its attempts would
+   * end together, and the link would be idle until the next ones start.
    */
   public synchronized boolean add(AttemptId attempt) {
     CopyJobId job = eager.get(attempt);

@@ -59,7 +59,8 @@ final class HeadOfficeBackupReceiver {
    * memory for the next call, so it need not be sent again.
    *
    * @param pinned the recovery key that this site trusts; a backup for another key is refused
- * @param look whether to rescan the directory for the newest stored backup, even if none was just written
+   * @param look whether to rescan the directory for the newest stored backup, even if none was just
+   *     written
    */
   void update(Optional<PublicRecoveryKey> pinned, boolean look) throws IOException {
     boolean isComplete = receiving.isPresent() && received == file.length;

@@ -88,7 +88,10 @@ public final class SiteBackupService implements AutoCloseable {
     timer.repeat(Duration.ZERO, PERIOD, this::check);
   }
 
-  /** Remembers a request for a key ring backup, or a piece of the head office's backup, for the next {@link #check}. Ignores all other messages. */
+  /**
+   * Remembers a request for a key ring backup, or a piece of the head office's backup, for the next
+   * {@link #check}. Ignores all other messages.
+   */
   public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.BackupWanted request) {
       wanted.set(Optional.of(request.recoveryKeys()));

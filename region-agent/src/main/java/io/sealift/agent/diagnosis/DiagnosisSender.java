@@ -30,7 +30,10 @@ public final class DiagnosisSender {
   /** The estimated number of bytes that the handshakes of one network check transfer. */
   private static final int NETWORK_BYTES = 24 << 10;
 
-  /** The callbacks through which the sender runs the agent's health checks and delivers their results. */
+  /**
+   * The callbacks through which the sender runs the agent's health checks and delivers their
+   * results.
+   */
   public interface DiagnosedAgent {
     boolean isCutOff();
 

@@ -60,9 +60,11 @@ public record DiagnosticState(
   }
 
   /**
-   * Returns the state for a newly started agent, with the time since {@code aliveAt} recorded as downtime.
- *
- * @param isWritable whether the state file can be written. If not, the last process might have failed to record how it ended, so the downtime's cause is {@code UNKNOWN}
+   * Returns the state for a newly started agent, with the time since {@code aliveAt} recorded as
+   * downtime.
+   *
+   * @param isWritable whether the state file can be written. If not, the last process might have
+   *     failed to record how it ended, so the downtime's cause is {@code UNKNOWN}
    */
   DiagnosticState restarted(Instant now, boolean isWritable) {
     return first(now)

@@ -58,7 +58,10 @@ public record CipherSelfTest(String engineName, double bytesPerSecond) {
     }
   }
 
-  /** Encrypts and decrypts test blocks in reused buffers. Each encryption gets a new nonce, because some ciphers refuse to use one twice. */
+  /**
+   * Encrypts and decrypts test blocks in reused buffers. Each encryption gets a new nonce, because
+   * some ciphers refuse to use one twice.
+   */
   private static final class TestRun {
     private final AeadCipher cipher;
     private final byte[] plain = new byte[BLOCK_BYTES];

@@ -48,7 +48,9 @@ public final class DataKey implements AutoCloseable {
   }
 
   /**
-   * Passes the raw key to {@code wrap}, and returns its result. Only the {@code kms} and {@code grant} packages may call this, to encrypt the key for storage or for another agent. {@code wrap} must not keep the array or a copy of it.
+   * Passes the raw key to {@code wrap}, and returns its result. Only the {@code kms} and {@code
+   * grant} packages may call this, to encrypt the key for storage or for another agent. {@code
+   * wrap} must not keep the array or a copy of it.
    */
   public synchronized <T> T withBytes(Function<byte[], T> wrap) {
     requireOpen();
@@ -60,7 +62,10 @@ public final class DataKey implements AutoCloseable {
     return closed ? Optional.empty() : Optional.of(new DataKey(bytes.clone()));
   }
 
-  /** Derives a 32-byte subkey with HKDF; {@code info} names its purpose. The caller must zero the result after use. */
+  /**
+   * Derives a 32-byte subkey with HKDF; {@code info} names its purpose. The caller must zero the
+   * result after use.
+   */
   synchronized byte[] derive(byte[] salt, byte[] info) {
     requireOpen();
     return Hkdf.derive(bytes, salt, info, LENGTH);

@@ -23,7 +23,8 @@ import java.util.Optional;
  *
  * @param segments in ascending order, each once
  * @param hashes the hashes of the segments' plain bytes ({@link DiskHashes}), encrypted
- * @param catalog the snapshot's owner and image, encrypted; a rebuild recreates lost journal records from them
+ * @param catalog the snapshot's owner and image, encrypted; a rebuild recreates lost journal
+ *     records from them
  */
 public record Manifest(
     RegionId region,
@@ -50,7 +51,10 @@ public record Manifest(
     return context.geometry();
   }
 
-  /** Returns the entry that identifies a segment's file. Empty if the segment is all zeros, and so has no file. */
+  /**
+   * Returns the entry that identifies a segment's file. Empty if the segment is all zeros, and so
+   * has no file.
+   */
   public Optional<SegmentReceipt> segment(int number) {
     return SortedLists.find(segments, SegmentReceipt::segment, number);
   }

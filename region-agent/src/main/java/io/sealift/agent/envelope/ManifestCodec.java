@@ -149,7 +149,10 @@ public final class ManifestCodec {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** The JSON object under {@code "manifest"} in a manifest file, with its fields in the written order. */
+  /**
+   * The JSON object under {@code "manifest"} in a manifest file, with its fields in the written
+   * order.
+   */
   private record Body(
       String format,
       int version,

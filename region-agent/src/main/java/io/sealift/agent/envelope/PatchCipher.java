@@ -28,10 +28,11 @@ public final class PatchCipher implements AutoCloseable {
   private final AeadCipher cipher;
 
   /**
-   * The secrets for deriving the keys of a patch's files. 
- *
- * @param newer the data key of the version that the patch builds; the caller must close it
- * @param olderSecret a secret derived from the content of the version that the patch is applied to
+   * The secrets for deriving the keys of a patch's files.
+   *
+   * @param newer the data key of the version that the patch builds; the caller must close it
+   * @param olderSecret a secret derived from the content of the version that the patch is applied
+   *     to
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   public record KeyMaterial(DataKey newer, SealContext content, byte[] olderSecret) {
@@ -44,8 +45,8 @@ public final class PatchCipher implements AutoCloseable {
     }
 
     /**
-     * Returns the cipher that decrypts an existing patch file. {@code head} is the start of that file, which
-     * contains its salt.
+     * Returns the cipher that decrypts an existing patch file. {@code head} is the start of that
+     * file, which contains its salt.
      */
     public PatchCipher of(int segment, byte[] head) {
       return new PatchCipher(this, segment, Arrays.copyOf(head, SegmentFormat.SALT_LENGTH));

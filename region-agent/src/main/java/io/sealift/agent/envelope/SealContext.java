@@ -30,7 +30,8 @@ public record SealContext(DataKeyId sealId, SnapshotGeometry geometry) {
   }
 
   /**
-   * Serializes this context as input for key derivation: the data key's id padded with zeros, then the disk's block size, total size, block count and segment size.
+   * Serializes this context as input for key derivation: the data key's id padded with zeros, then
+   * the disk's block size, total size, block count and segment size.
    */
   void encode(ByteBuffer out) {
     SegmentFormat.putSealId(out, sealId);

@@ -12,7 +12,8 @@ import java.util.Optional;
 /**
  * A field of a manifest that is encrypted under the snapshot's data key.
  *
- * @param base64 a {@link SealedMessage}, bound to the field's name and the snapshot's id by a label such as {@code hashes/SNAPSHOT_ID}
+ * @param base64 a {@link SealedMessage}, bound to the field's name and the snapshot's id by a label
+ *     such as {@code hashes/SNAPSHOT_ID}
  */
 public record SealedManifestField(@JsonValue String base64) {
   static final String CATALOG = "catalog/";
@@ -43,7 +44,10 @@ public record SealedManifestField(@JsonValue String base64) {
         Base64.getEncoder().encodeToString(SealedMessage.seal(dataKey, subject, salt, plain)));
   }
 
-  /** Decrypts the field. Returns empty if the field was altered, or was encrypted with another data key or another {@code subject}, which is a label such as {@code hashes/SNAPSHOT_ID}. */
+  /**
+   * Decrypts the field. Returns empty if the field was altered, or was encrypted with another data
+   * key or another {@code subject}, which is a label such as {@code hashes/SNAPSHOT_ID}.
+   */
   Optional<byte[]> open(DataKey dataKey, String subject) {
     return SealedMessage.open(dataKey, subject, Base64.getDecoder().decode(base64));
   }

@@ -8,10 +8,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Encrypts and authenticates data other than blocks, such as the fields of a manifest, under a snapshot's data key. The format is a salt of 32 bytes, the
- * ciphertext, and a tag of 16 bytes.
+ * Encrypts and authenticates data other than blocks, such as the fields of a manifest, under a
+ * snapshot's data key. The format is a salt of 32 bytes, the ciphertext, and a tag of 16 bytes.
  *
- * <p>Each message has its own key, derived from the data key and a new salt. A message therefore never repeats the key and nonce with which a stored block was encrypted.
+ * <p>Each message has its own key, derived from the data key and a new salt. A message therefore
+ * never repeats the key and nonce with which a stored block was encrypted.
  */
 public final class SealedMessage {
   /** How much longer a sealed message is than its plain bytes. */
@@ -24,7 +25,8 @@ public final class SealedMessage {
   /**
    * Seals a message.
    *
-   * @param subject a label for the content, such as a file name. It is not stored but goes into the key, so {@link #open} needs the same label
+   * @param subject a label for the content, such as a file name. It is not stored but goes into the
+   *     key, so {@link #open} needs the same label
    * @param salt 32 new random bytes
    */
   public static byte[] seal(DataKey dataKey, String subject, byte[] salt, byte[] plain) {
@@ -39,7 +41,10 @@ public final class SealedMessage {
     return sealed;
   }
 
-  /** Authenticates and decrypts a message. Empty if it was altered, or if {@link #seal} was given another data key or {@code subject} (a label for the content, such as a file name). */
+  /**
+   * Authenticates and decrypts a message. Empty if it was altered, or if {@link #seal} was given
+   * another data key or {@code subject} (a label for the content, such as a file name).
+   */
   public static Optional<byte[]> open(DataKey dataKey, String subject, byte[] sealed) {
     if (sealed.length < OVERHEAD) {
       return Optional.empty();

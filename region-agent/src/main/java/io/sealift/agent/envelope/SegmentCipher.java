@@ -62,7 +62,10 @@ final class SegmentCipher implements AutoCloseable {
     return commitment;
   }
 
-  /** Returns the cipher with the nonce and associated data set for one block. {@code block} is its index in the segment, and {@code length} its stored size in bytes. */
+  /**
+   * Returns the cipher with the nonce and associated data set for one block. {@code block} is its
+   * index in the segment, and {@code length} its stored size in bytes.
+   */
   AeadCipher forBlock(int block, int length) {
     long diskBlock = firstBlock + block;
     blockDataPlace.putLong(SegmentFormat.HEADER_LENGTH, diskBlock);

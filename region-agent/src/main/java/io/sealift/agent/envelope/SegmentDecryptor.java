@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Authenticates and decrypts the blocks of one segment file, in any order and as often as needed. The constructor first checks, in constant time, the file's key commitment (a value that proves which key encrypted the file), and then decrypts its block table. Used by one thread at a time.
+ * Authenticates and decrypts the blocks of one segment file, in any order and as often as needed.
+ * The constructor first checks, in constant time, the file's key commitment (a value that proves
+ * which key encrypted the file), and then decrypts its block table. Used by one thread at a time.
  */
 public final class SegmentDecryptor implements AutoCloseable {
   private final int segment;

@@ -65,8 +65,8 @@ public final class UnverifiedManifest {
   /**
    * The content of the manifest, not authenticated.
    *
-   * @throws EnvelopeException with {@code NEEDS_UPGRADE} if it claims to need a newer release.
-   *     A damaged manifest can look like a newer one; only {@link #verify} tells them apart
+   * @throws EnvelopeException with {@code NEEDS_UPGRADE} if it claims to need a newer release. A
+   *     damaged manifest can look like a newer one; only {@link #verify} tells them apart
    */
   public Manifest claims() throws EnvelopeException {
     return claims.get();

@@ -15,7 +15,9 @@ final class HpkeSuite {
     return INFO.clone();
   }
 
-  /** Returns a grant's associated data (AAD) for HPKE: the ticket that the grant was requested with. Decrypting the grant with any other ticket fails.
+  /**
+   * Returns a grant's associated data (AAD) for HPKE: the ticket that the grant was requested with.
+   * Decrypting the grant with any other ticket fails.
    */
   static byte[] associatedData(String ticket) {
     return ticket.getBytes(StandardCharsets.UTF_8);

@@ -47,12 +47,18 @@ public final class CertificateRenewal implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Starts sending the agent's certificate to the coordinators, at once and then periodically, so that they can renew it before it expires. */
+  /**
+   * Starts sending the agent's certificate to the coordinators, at once and then periodically, so
+   * that they can renew it before it expires.
+   */
   public void start() {
     timer.repeat(Duration.ZERO, CHECK, this::check);
   }
 
-  /** Sends the agent's certificate to the coordinators again, so that they can renew it. They may have missed the first message if none was running when the agent started. */
+  /**
+   * Sends the agent's certificate to the coordinators again, so that they can renew it. They may
+   * have missed the first message if none was running when the agent started.
+   */
   public void resendSoon() {
     timer.once(this::show);
   }

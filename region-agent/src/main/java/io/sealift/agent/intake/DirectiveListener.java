@@ -124,7 +124,10 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     }
   }
 
-  /** Counts a ticket key announcement from the coordinator {@code heard}, and drops the ticket keys of coordinators that stayed silent during too many of its announcements. Usually a running coordinator withdraws such keys, but after Kafka has lost its data only the agents know them.
+  /**
+   * Counts a ticket key announcement from the coordinator {@code heard}, and drops the ticket keys
+   * of coordinators that stayed silent during too many of its announcements. Usually a running
+   * coordinator withdraws such keys, but after Kafka has lost its data only the agents know them.
    */
   private void forgetSilent(String heard) {
     missed.remove(heard);

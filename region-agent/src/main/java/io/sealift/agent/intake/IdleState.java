@@ -47,7 +47,10 @@ public final class IdleState {
     return rested < 0 || rested % AgentMessage.REST.dividedBy(TICK) == 0;
   }
 
-  /** Whether to send this periodic report now. A busy agent always sends it. A resting agent sends it if it differs from the last report of this {@code kind}, and otherwise once an hour. */
+  /**
+   * Whether to send this periodic report now. A busy agent always sends it. A resting agent sends
+   * it if it differs from the last report of this {@code kind}, and otherwise once an hour.
+   */
   synchronized boolean isDue(String kind, Object report) {
     return !report.equals(sent.put(kind, report)) || !isResting();
   }

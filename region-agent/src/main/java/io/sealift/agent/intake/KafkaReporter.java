@@ -99,7 +99,10 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     }
   }
 
-  /** Blocks until a report about a damaged segment is queued, and sends it to Kafka without waiting for an acknowledgement. */
+  /**
+   * Blocks until a report about a damaged segment is queued, and sends it to Kafka without waiting
+   * for an acknowledgement.
+   */
   public void sendDamage() throws InterruptedException {
     sendAndForget(record(damage.take()));
   }
@@ -147,7 +150,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     replace("links/" + links.region(), links);
   }
 
-  /** Reports which version of the site's view this agent has applied. The Kafka record replaces the agent's previous such report, and stays when the agent unregisters.
+  /**
+   * Reports which version of the site's view this agent has applied. The Kafka record replaces the
+   * agent's previous such report, and stays when the agent unregisters.
    */
   public void report(AgentMessage.ViewApplied view) {
     replace("view/" + view.agentId(), view);
@@ -175,7 +180,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     }
   }
 
-  /** Sends the agent's certificate to the coordinators for renewal. The record has its own Kafka key, so that log compaction does not replace it with the agent's next registration.
+  /**
+   * Sends the agent's certificate to the coordinators for renewal. The record has its own Kafka
+   * key, so that log compaction does not replace it with the agent's next registration.
    */
   void show(AgentMessage.CertificateHeld held) {
     replace("certificate/" + held.agentId(), held);

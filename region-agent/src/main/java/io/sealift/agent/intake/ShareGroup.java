@@ -24,7 +24,9 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Names and configures the Kafka share group (a work queue) from which a region's agents take tasks. The group must be configured on the broker before the first agent joins.
+/**
+ * Names and configures the Kafka share group (a work queue) from which a region's agents take
+ * tasks. The group must be configured on the broker before the first agent joins.
  */
 public record ShareGroup(RegionId region) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
@@ -91,7 +93,7 @@ public record ShareGroup(RegionId region) {
       change(admin, NECESSARY, Set.of());
     } catch (InvalidConfigurationException e) {
       // The broker also validates the settings stored earlier, and may now reject the optional
-// ones. So try again, and delete those in the same request.
+      // ones. So try again, and delete those in the same request.
       change(admin, NECESSARY, PROMPT_ASSIGNMENT.keySet());
     }
   }

@@ -46,7 +46,10 @@ public final class TaskConsumer implements AutoCloseable {
    */
   private static final int MOST_STUCK = 16;
 
-  /** How often this agent hands a task back to Kafka, for another agent to take, while its own earlier attempt at that task hangs. Must stay below five, because Kafka drops a record after five deliveries.
+  /**
+   * How often this agent hands a task back to Kafka, for another agent to take, while its own
+   * earlier attempt at that task hangs. Must stay below five, because Kafka drops a record after
+   * five deliveries.
    */
   private static final int RELEASES = 3;
 
@@ -77,7 +80,8 @@ public final class TaskConsumer implements AutoCloseable {
   /**
    * How many tasks may run at once.
    *
-   * @param isLimited whether a job has a rate limit now. A fixed number of tasks of such jobs can run in addition to {@code slots}
+   * @param isLimited whether a job has a rate limit now. A fixed number of tasks of such jobs can
+   *     run in addition to {@code slots}
    * @param hangsAt whether an earlier attempt at a task hangs in this agent
    * @param pace the agent's idle state; no tasks are fetched while the agent rests
    */
@@ -119,7 +123,10 @@ public final class TaskConsumer implements AutoCloseable {
     fetching.onTopicRecreated(topic);
   }
 
-  /** Returns the number of free slots to report to the coordinators, or 0 if the agent cannot start a task. Otherwise the result is at least 1 even with more tasks than slots, because rate-limited tasks can run without a slot.
+  /**
+   * Returns the number of free slots to report to the coordinators, or 0 if the agent cannot start
+   * a task. Otherwise the result is at least 1 even with more tasks than slots, because
+   * rate-limited tasks can run without a slot.
    */
   public int freeSlots() {
     boolean takesTasks = stopped.getCount() > 0 && places.free() > AHEAD;
@@ -156,7 +163,10 @@ public final class TaskConsumer implements AutoCloseable {
     }
   }
 
-  /** Stops taking tasks, and waits up to {@link #HAND_BACK_TIMEOUT} for running tasks to end. The engine gives unfinished ones to another agent. */
+  /**
+   * Stops taking tasks, and waits up to {@link #HAND_BACK_TIMEOUT} for running tasks to end. The
+   * engine gives unfinished ones to another agent.
+   */
   @Override
   public void close() {
     stop();

@@ -12,8 +12,9 @@ import java.time.InstantSource;
  * cached per account and purpose. So the audit log has a record for each job, account and purpose
  * that used the key.
  *
- * <p>Before each use, the {@link KeyCatalog} is asked whether the wrapping key is still enabled. So a disabled or deleted key stops all agents at their
- * next segment, as it would without a cache. Safe for use by many threads.
+ * <p>Before each use, the {@link KeyCatalog} is asked whether the wrapping key is still enabled. So
+ * a disabled or deleted key stops all agents at their next segment, as it would without a cache.
+ * Safe for use by many threads.
  */
 public final class CachingKeyWrapper implements KeyWrapper {
   private record CacheKey(WrappedKey wrapped, EncryptionContext context, String user) {}

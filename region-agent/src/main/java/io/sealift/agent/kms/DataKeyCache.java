@@ -28,7 +28,10 @@ public final class DataKeyCache<N> implements AutoCloseable {
   /** How long to wait for another thread that loads the same key, because that load may hang. */
   private static final int LONGEST_WAIT_SECONDS = 5;
 
-  /** Loads a data key for the cache. Each call must return its own copy, because the cache wipes the key on eviction. */
+  /**
+   * Loads a data key for the cache. Each call must return its own copy, because the cache wipes the
+   * key on eviction.
+   */
   @FunctionalInterface
   public interface KeyLoader<E extends FailureException> {
     DataKey get() throws E;

@@ -17,8 +17,12 @@ import java.util.UUID;
  * @param resource the id of the snapshot or the VM's disk
  */
 public record EncryptionContext(RegionId region, String resource, String text) {
-  /** Creates the context that binds a wrapped data key to its region and snapshot, so that it cannot be unwrapped for another one.
- * @param sealId the id of the data key */
+  /**
+   * Creates the context that binds a wrapped data key to its region and snapshot, so that it cannot
+   * be unwrapped for another one.
+   *
+   * @param sealId the id of the data key
+   */
   public EncryptionContext(RegionId region, SnapshotId snapshotId, DataKeyId sealId) {
     this(
         region,
@@ -40,7 +44,10 @@ public record EncryptionContext(RegionId region, String resource, String text) {
             .formatted(region, account, diskId, owner, name));
   }
 
-  /** Returns the context for wrapping the data key that encrypts the agent's saved copy of the site's view. It binds that key to the region and store. */
+  /**
+   * Returns the context for wrapping the data key that encrypts the agent's saved copy of the
+   * site's view. It binds that key to the region and store.
+   */
   public static EncryptionContext ofState(RegionId region, StoreId store) {
     return new EncryptionContext(
         region,

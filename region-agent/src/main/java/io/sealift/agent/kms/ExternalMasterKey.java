@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A key in an external service, such as Vault, that adds a second layer of encryption to wrapped data keys and protects the key ring. Sealift never creates, rotates or deletes it. Safe for use by many threads.
+/**
+ * A key in an external service, such as Vault, that adds a second layer of encryption to wrapped
+ * data keys and protects the key ring. Sealift never creates, rotates or deletes it. Safe for use
+ * by many threads.
  */
 public interface ExternalMasterKey {
   /**

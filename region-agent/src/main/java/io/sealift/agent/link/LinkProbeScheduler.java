@@ -64,9 +64,10 @@ public final class LinkProbeScheduler implements AutoCloseable {
           new ThreadPoolExecutor.DiscardPolicy());
   private List<Object> reported = List.of();
 
-  /** Creates the scheduler, which is idle until {@link #start}.
- * @param isNeeded whether the link from a region should be probed
+  /**
+   * Creates the scheduler, which is idle until {@link #start}.
    *
+   * @param isNeeded whether the link from a region should be probed
    * @param rates how fast this agent last received from a region
    */
   public LinkProbeScheduler(
@@ -107,7 +108,10 @@ public final class LinkProbeScheduler implements AutoCloseable {
         .isPresent();
   }
 
-  /** Starts the link probes that are due, if this agent has the lowest id in its region. Returns the results of finished probes if there is something new to report. */
+  /**
+   * Starts the link probes that are due, if this agent has the lowest id in its region. Returns the
+   * results of finished probes if there is something new to report.
+   */
   Optional<AgentMessage.LinksProbed> check(
       Function<AgentRegistered, LinkProbeResult> probe, Executor executor, boolean isResting) {
     if (!sources.hasLowestId(own)) {

@@ -140,7 +140,10 @@ final class FingerprintExchanges implements AutoCloseable {
     }
   }
 
-  /** Returns the inputs for computing the patch of {@code pair} from a site's fingerprints. Throws {@link PatchPendingException} if the site has not sent all of them yet. */
+  /**
+   * Returns the inputs for computing the patch of {@code pair} from a site's fingerprints. Throws
+   * {@link PatchPendingException} if the site has not sent all of them yet.
+   */
   PatchInputs order(PatchService.VersionPair pair, CommittedSnapshots snapshots)
       throws FailureException {
     @Nullable Entry entry = entries.getIfPresent(pair);

@@ -36,7 +36,9 @@ final class IndexMemoryBudget {
     return (long) (totalKib - totalKib / MAX_PATCHES) * KIB;
   }
 
-  /** Blocks until the budget has room for the index of an older version with {@code dataBytes} of data, and reserves that memory. Returns an idempotent action that releases the reservation.
+  /**
+   * Blocks until the budget has room for the index of an older version with {@code dataBytes} of
+   * data, and reserves that memory. Returns an idempotent action that releases the reservation.
    */
   Runnable take(long dataBytes, StopSignal stop) throws FailureException {
     int kib =

@@ -221,7 +221,10 @@ final class PatchComputation {
     }
   }
 
-  /** Computes one segment's patch file, unless it is cached already. A {@code SOURCE_CORRUPT} failure is returned instead of thrown, so that the other segments are still computed. Empty on success.
+  /**
+   * Computes one segment's patch file, unless it is cached already. A {@code SOURCE_CORRUPT}
+   * failure is returned instead of thrown, so that the other segments are still computed. Empty on
+   * success.
    */
   private Optional<FailureException> make(int segment, DeltaBaseIndex pages, StopSignal stop)
       throws FailureException {
@@ -256,7 +259,10 @@ final class PatchComputation {
     stop.check();
   }
 
-  /** Starts a daemon thread that runs {@code work} and then {@code afterwards}, even if {@code work} throws. */
+  /**
+   * Starts a daemon thread that runs {@code work} and then {@code afterwards}, even if {@code work}
+   * throws.
+   */
   static void start(String name, Runnable work, Runnable afterwards) {
     Thread thread =
         new Thread(

@@ -30,7 +30,11 @@ final class PatchQueue {
   private Optional<FailureException> failure = Optional.empty();
   private boolean hasEnded;
 
-  /** Records that a site waits for this segment's patch file, and returns a future that completes when the file is written. If the queue has ended, returns empty, or a failed future if it ended with a failure. */
+  /**
+   * Records that a site waits for this segment's patch file, and returns a future that completes
+   * when the file is written. If the queue has ended, returns empty, or a failed future if it ended
+   * with a failure.
+   */
   synchronized Optional<CompletableFuture<Void>> want(int segment) {
     if (hasEnded) {
       return failure.map(CompletableFuture::failedFuture);
@@ -85,7 +89,8 @@ final class PatchQueue {
   /**
    * Ends the queue if nothing is left to do. Returns whether it has ended.
    *
-   * @param dropsUnwanted true to end even if segments that no site has requested are still uncomputed
+   * @param dropsUnwanted true to end even if segments that no site has requested are still
+   *     uncomputed
    */
   synchronized boolean endIfIdle(boolean dropsUnwanted) {
     hasEnded |= wanted.isEmpty() && running.isEmpty() && (dropsUnwanted || unmade.isEmpty());

@@ -34,8 +34,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * for use by many threads.
  */
 public final class PatchService implements AutoCloseable {
-  /** Identifies a patch by its two versions.
- * @param older the older version's part of the patch's file names: its snapshot id in this region or, for a patch from a site's fingerprints, a name such as {@code pages_south_s-123}
+  /**
+   * Identifies a patch by its two versions.
+   *
+   * @param older the older version's part of the patch's file names: its snapshot id in this region
+   *     or, for a patch from a site's fingerprints, a name such as {@code pages_south_s-123}
    */
   record VersionPair(SnapshotId newer, String older) {}
 
@@ -65,7 +68,9 @@ public final class PatchService implements AutoCloseable {
     this.surveys = new FingerprintExchanges(spare);
   }
 
-  /** Returns a future that completes with the path of a segment's patch file, once that is computed. The transfer cache may evict the file at any time, even before the caller opens it.
+  /**
+   * Returns a future that completes with the path of a segment's patch file, once that is computed.
+   * The transfer cache may evict the file at any time, even before the caller opens it.
    *
    * @throws PatchPendingException if the site must complete a fingerprint exchange first
    * @throws FailureException also if a version is deleted, or its key is disabled
@@ -154,7 +159,7 @@ public final class PatchService implements AutoCloseable {
       return new VersionPair(ticket.snapshotId(), held(ticket).value());
     }
     // Cache patches that reuse arbitrary bytes apart from those that reuse only whole pages,
-// because a site that allows only whole pages would refuse the former.
+    // because a site that allows only whole pages would refuse the former.
     String reuse = older(ticket).atSource().isPresent() ? "bytes" : "pages";
     return new VersionPair(
         ticket.snapshotId(),

@@ -32,8 +32,10 @@ public final class PatchWriter implements AutoCloseable {
   private final BitSet written = new BitSet();
 
   /**
-   * Creates a temporary file, which {@link #complete} renames to {@code path}. Evicts other files from the transfer cache if it needs their space.
- * @param maxBytes an upper bound for the length of the patch file
+   * Creates a temporary file, which {@link #complete} renames to {@code path}. Evicts other files
+   * from the transfer cache if it needs their space.
+   *
+   * @param maxBytes an upper bound for the length of the patch file
    * @throws IOException also if it does not fit into the transfer cache
    */
   public PatchWriter(

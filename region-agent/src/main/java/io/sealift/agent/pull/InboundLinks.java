@@ -19,7 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * all attempts. Thread-safe.
  */
 public final class InboundLinks {
-  /** The state that all attempts share about the network link from one source region.
+  /**
+   * The state that all attempts share about the network link from one source region.
    *
    * @param speeds how fast one connection is, as each job has measured it
    * @param survey the lock that lets one attempt at a time run a fingerprint exchange

@@ -14,7 +14,9 @@ import java.util.BitSet;
  * attempt's main thread.
  */
 final class ParallelSegmentFetcher {
-  /** The most bytes that a thread claims at a time on a high-latency link: few enough that all connections have work until the segment is nearly complete.
+  /**
+   * The most bytes that a thread claims at a time on a high-latency link: few enough that all
+   * connections have work until the segment is nearly complete.
    */
   private static final int LONG_LINK_BYTES = 1 << 20;
 
@@ -32,7 +34,10 @@ final class ParallelSegmentFetcher {
      */
     BlockSet first(BlockSet blocks, long maxBytes);
 
-    /** Returns a fetcher that downloads its blocks through {@code pull}, one thread's connection to the source. */
+    /**
+     * Returns a fetcher that downloads its blocks through {@code pull}, one thread's connection to
+     * the source.
+     */
     PartFetcher over(SegmentDownloader pull);
   }
 
@@ -101,7 +106,10 @@ final class ParallelSegmentFetcher {
     }
   }
 
-  /** Assigns about {@code maxBytes} of the missing blocks to the calling thread, and returns them. Empty if all missing blocks are already assigned. */
+  /**
+   * Assigns about {@code maxBytes} of the missing blocks to the calling thread, and returns them.
+   * Empty if all missing blocks are already assigned.
+   */
   private synchronized BlockSet takePart(long maxBytes) {
     BlockSet part = parts.first(parts.open().without(taken), maxBytes);
     taken.or(part.toBitSet());

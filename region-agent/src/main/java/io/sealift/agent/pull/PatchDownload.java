@@ -46,7 +46,9 @@ import org.slf4j.LoggerFactory;
 public final class PatchDownload implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchDownload.class);
 
-  /** The maximum number of tries for each step: completing the fingerprint exchange, fetching the patch file's head, and fetching its patch windows.
+  /**
+   * The maximum number of tries for each step: completing the fingerprint exchange, fetching the
+   * patch file's head, and fetching its patch windows.
    */
   private static final int MAX_TRIES = 3;
 
@@ -67,13 +69,19 @@ public final class PatchDownload implements AutoCloseable {
   private final RemoteSegment segment;
   private final Optional<LocalDeltaBase> older;
 
-  /** The kinds of patch still to try, in order: the shared patch if it is allowed, then one made from this site's fingerprints. */
+  /**
+   * The kinds of patch still to try, in order: the shared patch if it is allowed, then one made
+   * from this site's fingerprints.
+   */
   private final Deque<PatchKind> kinds = new ArrayDeque<>();
 
   private Optional<File> file = Optional.empty();
 
-  /** Prepares the download of one segment's patch, without sending a request.
- * @param older the local version to apply the patch to; if empty, no patch is fetched */
+  /**
+   * Prepares the download of one segment's patch, without sending a request.
+   *
+   * @param older the local version to apply the patch to; if empty, no patch is fetched
+   */
   public PatchDownload(
       SourceControlPortClient control,
       AttemptContext context,
@@ -97,7 +105,9 @@ public final class PatchDownload implements AutoCloseable {
     return older.orElseThrow();
   }
 
-  /** Waits until the source has computed the patch, and returns the block hashes in the patch's head, verified against the disk digest. Empty if there is no usable patch.
+  /**
+   * Waits until the source has computed the patch, and returns the block hashes in the patch's
+   * head, verified against the disk digest. Empty if there is no usable patch.
    *
    * @throws FailureException with a retryable code in an outage of the source, or if the attempt
    *     must stop
@@ -221,7 +231,10 @@ public final class PatchDownload implements AutoCloseable {
     }
   }
 
-  /** Runs a fingerprint exchange: answers the source's questions about the older version until it has no more. The answers use the control port's TLS. Encrypting them with the source's data key would not hide them from other regions, which know that key too.
+  /**
+   * Runs a fingerprint exchange: answers the source's questions about the older version until it
+   * has no more. The answers use the control port's TLS. Encrypting them with the source's data key
+   * would not hide them from other regions, which know that key too.
    */
   private void answerSurvey(byte[] secret) throws FailureException {
     FingerprintResponder answers =

@@ -43,7 +43,10 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   private final WindowConsumer target;
   private final boolean isLastTry;
 
-  /** The blocks whose patch windows need no further download. Shared with the fetchers of retries, so that they skip these windows. */
+  /**
+   * The blocks whose patch windows need no further download. Shared with the fetchers of retries,
+   * so that they skip these windows.
+   */
   private final BitSet tried;
 
   private final AtomicInteger mismatches = new AtomicInteger();
@@ -55,7 +58,8 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
    *
    * @param tried the blocks that need no further fetch, shared by all tries. It is guarded by this
    *     object
-   * @param isLastTry whether to skip a window that fails to decrypt. If false, such a window ends the pass, because the source may have recomputed the patch under another key
+   * @param isLastTry whether to skip a window that fails to decrypt. If false, such a window ends
+   *     the pass, because the source may have recomputed the patch under another key
    */
   PatchWindowFetcher(
       PatchDownload.File file,

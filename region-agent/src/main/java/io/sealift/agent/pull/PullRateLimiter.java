@@ -56,7 +56,9 @@ final class PullRateLimiter {
     paid = Math.max(0, paid - bytes);
   }
 
-  /** If this thread was throttled, records the time since the timer's last lap as spent on the rate limit. Recording it always would wrongly count other threads' work as throttling.
+  /**
+   * If this thread was throttled, records the time since the timer's last lap as spent on the rate
+   * limit. Recording it always would wrongly count other threads' work as throttling.
    */
   private void book(boolean hasWaited) {
     if (hasWaited) {

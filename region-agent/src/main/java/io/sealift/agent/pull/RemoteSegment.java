@@ -15,7 +15,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Decrypts the blocks downloaded from one segment file in the source region. It fetches the file's head (the block table) only when first needed, so a segment that is reused entirely from an older version costs no request.
+/**
+ * Decrypts the blocks downloaded from one segment file in the source region. It fetches the file's
+ * head (the block table) only when first needed, so a segment that is reused entirely from an older
+ * version costs no request.
  */
 public final class RemoteSegment implements AutoCloseable {
   private final DataKey dataKey;
@@ -83,7 +86,9 @@ public final class RemoteSegment implements AutoCloseable {
     return buffers;
   }
 
-  /** Decrypts the block's ciphertext, bytes 0 to the limit of {@code sealed}, into {@code frame}. Returns the length of the result, which may still be compressed.
+  /**
+   * Decrypts the block's ciphertext, bytes 0 to the limit of {@code sealed}, into {@code frame}.
+   * Returns the length of the result, which may still be compressed.
    */
   synchronized int open(int block, ByteBuffer sealed, byte[] frame) throws TamperedBlockException {
     sealed.get(0, buffers.cipher(), 0, sealed.limit());

@@ -9,7 +9,10 @@ import io.sealift.model.FailureException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Supplies a segment's blocks by downloading them from the source region and decrypting them. Each fetching thread has its own instance and connection. */
+/**
+ * Supplies a segment's blocks by downloading them from the source region and decrypting them. Each
+ * fetching thread has its own instance and connection.
+ */
 final class RemoteSegmentSource implements SegmentSource {
   private final SegmentDownloader pull;
   private final RemoteSegment segment;

@@ -118,12 +118,18 @@ public final class SegmentDownloader implements AutoCloseable {
     return link().speeds().get(context.head().jobId());
   }
 
-  /** Returns the choice between a patch and whole blocks, based on the requested transfer mode, the link's measured speed and the rate limit. */
+  /**
+   * Returns the choice between a patch and whole blocks, based on the requested transfer mode, the
+   * link's measured speed and the rate limit.
+   */
   LinkSpeedEstimator.SendMode way() {
     return speed().sendMode(wanted.transfer(), rate.bytesPerSecond());
   }
 
-  /** Whether the measurements so far show that a patch is faster than whole blocks on this link. The caller can then skip the link speed test. */
+  /**
+   * Whether the measurements so far show that a patch is faster than whole blocks on this link. The
+   * caller can then skip the link speed test.
+   */
   public boolean prefersPatch() {
     return way() == LinkSpeedEstimator.SendMode.PATCH;
   }
@@ -146,8 +152,12 @@ public final class SegmentDownloader implements AutoCloseable {
     return BlockPortUrlPath.of(kind, wanted.source().snapshotId(), segment());
   }
 
-  /** Declares which byte ranges of the remote file the caller will read next, so that only those are requested. The caller must read them in ascending order.
- * @param file the file's URL path at the block port */
+  /**
+   * Declares which byte ranges of the remote file the caller will read next, so that only those are
+   * requested. The caller must read them in ascending order.
+   *
+   * @param file the file's URL path at the block port
+   */
   void need(String file, List<ByteRange> ranges) {
     if (!file.equals(path)) {
       disconnect();
@@ -160,7 +170,10 @@ public final class SegmentDownloader implements AutoCloseable {
     return rate;
   }
 
-  /** Declares which of the segment's blocks the caller will read next, so that only those are requested from the source. The caller must read them in ascending order. */
+  /**
+   * Declares which of the segment's blocks the caller will read next, so that only those are
+   * requested from the source. The caller must read them in ascending order.
+   */
   void need(SegmentHead head, BitSet blocks) {
     need(path(BlockPortUrlPath.Kind.SEGMENTS), head.rangesOf(blocks));
   }
@@ -191,7 +204,10 @@ public final class SegmentDownloader implements AutoCloseable {
     return wanted.receipt().segment();
   }
 
-  /** Tells the downloader that all blocks will be fetched, because none can be reused locally. On a link without a region limit or high latency, {@link #head} then requests the whole file at once.
+  /**
+   * Tells the downloader that all blocks will be fetched, because none can be reused locally. On a
+   * link without a region limit or high latency, {@link #head} then requests the whole file at
+   * once.
    */
   public void expectAllBlocks() {
     needsAll = true;
@@ -220,7 +236,10 @@ public final class SegmentDownloader implements AutoCloseable {
     throw damaged("the head", 0);
   }
 
-  /** Reads and discards the padding at the end of the segment file, if the open response delivers it next. A connection can be reused only after its response was read to the end. */
+  /**
+   * Reads and discards the padding at the end of the segment file, if the open response delivers it
+   * next. A connection can be reused only after its response was read to the end.
+   */
   void skipPadding(SegmentHead head, ByteBuffer buffer) throws FailureException {
     long offset = head.paddingOffset();
     if (offset < head.fileLength() && body != null && body.isAt(offset)) {
@@ -229,7 +248,10 @@ public final class SegmentDownloader implements AutoCloseable {
     }
   }
 
-  /** Downloads a block's ciphertext into {@code target}, and calls {@code opener} to decrypt and verify it. A block that fails is fetched again, up to {@link #MAX_FETCHES} times in all. */
+  /**
+   * Downloads a block's ciphertext into {@code target}, and calls {@code opener} to decrypt and
+   * verify it. A block that fails is fetched again, up to {@link #MAX_FETCHES} times in all.
+   */
   void block(SegmentHead head, int block, ByteBuffer target, BlockDecryptor opener)
       throws FailureException {
     for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
@@ -269,7 +291,11 @@ public final class SegmentDownloader implements AutoCloseable {
     return lastReadNanos;
   }
 
-  /** Asks the source to verify its stored copy of data that keeps arriving corrupt. Returns {@code SOURCE_CORRUPT} if its signed response confirms damage, or {@code TRANSFER_CORRUPT} if the copy is intact. Repeated corruption alone proves nothing, because an attacker could alter every transfer.
+  /**
+   * Asks the source to verify its stored copy of data that keeps arriving corrupt. Returns {@code
+   * SOURCE_CORRUPT} if its signed response confirms damage, or {@code TRANSFER_CORRUPT} if the copy
+   * is intact. Repeated corruption alone proves nothing, because an attacker could alter every
+   * transfer.
    */
   private FailureException damaged(String part, int block) {
     String what = part + " of " + wanted.name();

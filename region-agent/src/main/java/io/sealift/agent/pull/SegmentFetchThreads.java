@@ -35,7 +35,9 @@ final class SegmentFetchThreads implements AutoCloseable {
   private int failures;
   private boolean ended;
 
-  /** Starts no thread yet, but tells {@code link} to count the connection of the attempt's main thread until {@link #close}.
+  /**
+   * Starts no thread yet, but tells {@code link} to count the connection of the attempt's main
+   * thread until {@link #close}.
    */
   SegmentFetchThreads(LinkConnectionScaler link, AttemptContext context) {
     this.link = link;
@@ -59,7 +61,9 @@ final class SegmentFetchThreads implements AutoCloseable {
     return true;
   }
 
-  /** Tells the link that this attempt needs no more connections, because all remaining blocks are assigned to threads, or too many helper threads have failed.
+  /**
+   * Tells the link that this attempt needs no more connections, because all remaining blocks are
+   * assigned to threads, or too many helper threads have failed.
    */
   void isServed() {
     link.markSaturated(context.attempt());

@@ -24,7 +24,10 @@ public final class RateLimiter {
     this.bytesPerSecond = bytesPerSecond.orElse(Long.MAX_VALUE);
   }
 
-  /** Sets the limit, or removes it if the argument is empty. Also affects threads that are already waiting. */
+  /**
+   * Sets the limit, or removes it if the argument is empty. Also affects threads that are already
+   * waiting.
+   */
   public void limit(Optional<Long> newBytesPerSecond) {
     lock.lock();
     try {

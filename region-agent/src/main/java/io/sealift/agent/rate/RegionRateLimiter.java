@@ -39,7 +39,10 @@ public final class RegionRateLimiter {
     return bytesPerSecond() != Long.MAX_VALUE;
   }
 
-  /** Returns how many bytes one download request should ask for: what the limit allows in an eighth of a second. Callers exceed this if a single block is larger. */
+  /**
+   * Returns how many bytes one download request should ask for: what the limit allows in an eighth
+   * of a second. Callers exceed this if a single block is larger.
+   */
   public long requestBytes() {
     return bytesPerSecond() / REQUESTS_PER_SECOND;
   }

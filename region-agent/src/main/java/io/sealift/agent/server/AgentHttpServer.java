@@ -39,7 +39,10 @@ public abstract class AgentHttpServer {
     this.server = vertx.createHttpServer(options);
   }
 
-  /** Creates the Vert.x instance for an agent's HTTP servers. It prefers Netty's native transport, limits the total number of connections, and times out slow or idle ones. */
+  /**
+   * Creates the Vert.x instance for an agent's HTTP servers. It prefers Netty's native transport,
+   * limits the total number of connections, and times out slow or idle ones.
+   */
   public static Vertx newVertx() {
     return ConnectionLimitingTransport.vertx(
         new VertxOptions().setPreferNativeTransport(true),

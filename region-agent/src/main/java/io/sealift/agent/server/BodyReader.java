@@ -57,7 +57,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    */
   private static final int SMALL_BYTES = MAX_READ_BYTES / 4;
 
-  /** The bytes counted for each queued chunk of the body in addition to its data: an upper bound for the overhead of its objects. */
+  /**
+   * The bytes counted for each queued chunk of the body in addition to its data: an upper bound for
+   * the overhead of its objects.
+   */
   private static final int PART_BYTES = 256;
 
   private static final ByteBuf END = Unpooled.EMPTY_BUFFER;
@@ -87,7 +90,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     ((ConnectionBase) connection).channel().config().setRecvByteBufAllocator(reads);
   }
 
-  /** Returns a reader that receives the request's body in place of Vert.x. Must be called as soon as the headers have arrived, before Vert.x gets any of the body. */
+  /**
+   * Returns a reader that receives the request's body in place of Vert.x. Must be called as soon as
+   * the headers have arrived, before Vert.x gets any of the body.
+   */
   public static BodyReader of(HttpServerRequest request) {
     Channel channel = ((ConnectionBase) request.connection()).channel();
     BodyReader reader = new BodyReader(channel);
@@ -149,7 +155,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     }
   }
 
-  /** Resumes paused socket reads once the queued bytes have fallen to the low-water mark. Runs on the event loop. */
+  /**
+   * Resumes paused socket reads once the queued bytes have fallen to the low-water mark. Runs on
+   * the event loop.
+   */
   private void resume() {
     if (closed) {
       discard();

@@ -42,7 +42,10 @@ public final class ControlServer extends AgentHttpServer {
   private final String certificateSha256;
   private final TraceParentFactory traces = new TraceParentFactory();
 
-  /** Bundles the handlers of the control port's endpoints: grants, manifests, fingerprint replies, key tests and the host API. */
+  /**
+   * Bundles the handlers of the control port's endpoints: grants, manifests, fingerprint replies,
+   * key tests and the host API.
+   */
   public static final class Handlers {
     private final DataKeyGrantHandler grants;
     private final ManifestHandler manifests;

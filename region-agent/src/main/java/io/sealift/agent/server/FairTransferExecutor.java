@@ -28,8 +28,12 @@ final class FairTransferExecutor implements AutoCloseable {
     this.runningPlaces = new FairShareLimiter<>(most);
   }
 
-  /** Queues a transfer, and starts it as soon as the user may have another thread. Throws {@link RejectedExecutionException} if the user gets no place in the queue.
- * @param user the key for per-user limits, such as an account id */
+  /**
+   * Queues a transfer, and starts it as soon as the user may have another thread. Throws {@link
+   * RejectedExecutionException} if the user gets no place in the queue.
+   *
+   * @param user the key for per-user limits, such as an account id
+   */
   synchronized void execute(Object user, Runnable transfer) {
     if (!waitingPlaces.tryAcquire(user)) {
       throw new RejectedExecutionException("too many transfers at once");

@@ -59,7 +59,9 @@ public final class HostApiHandler {
   private final AuditTrail audit;
   private final MeterRegistry meters;
 
-  /** The snapshot reads that already have an audit record. A host sends one request per segment, but the whole download should be recorded only once.
+  /**
+   * The snapshot reads that already have an audit record. A host sends one request per segment, but
+   * the whole download should be recorded only once.
    */
   private final Cache<List<Object>, Boolean> recordedReads =
       Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();

@@ -54,7 +54,7 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
   }
 
   // Queues this frame before waiting for the previous write. Otherwise a failed wait would
-// drop the frame, and leave a gap in the stream before the error message that follows.
+  // drop the frame, and leave a gap in the stream before the error message that follows.
   @Override
   public void write(ByteBuffer frame) throws FailureException {
     CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();

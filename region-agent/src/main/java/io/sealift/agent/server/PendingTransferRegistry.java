@@ -24,7 +24,9 @@ final class PendingTransferRegistry {
   static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_WAITING = 1024;
 
-  /** A user's upload, download or read session that the control port has authorized, and whose data will cross the block port.
+  /**
+   * A user's upload, download or read session that the control port has authorized, and whose data
+   * will cross the block port.
    *
    * @param request the path of the only request that may start it
    * @param stop ends the transfer when its ticket is withdrawn
@@ -69,8 +71,10 @@ final class PendingTransferRegistry {
   }
 
   /**
-   * Removes and returns a registered transfer, so that it can start only once. Empty if it is unknown, has expired, or was registered for a different {@code request}.
- * @param authorization the request's {@code Authorization} header, which identifies the transfer
+   * Removes and returns a registered transfer, so that it can start only once. Empty if it is
+   * unknown, has expired, or was registered for a different {@code request}.
+   *
+   * @param authorization the request's {@code Authorization} header, which identifies the transfer
    */
   synchronized Optional<AnnouncedTransfer> start(String authorization, String request) {
     dropLate();

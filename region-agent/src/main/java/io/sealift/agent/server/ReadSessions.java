@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Keeps the read sessions that clients have opened at the control port, and authenticates their requests. A session allows any number of block reads from one snapshot, and holds no thread or data key. If it expires or is evicted, its client opens a new one. Safe for use by many threads.
+/**
+ * Keeps the read sessions that clients have opened at the control port, and authenticates their
+ * requests. A session allows any number of block reads from one snapshot, and holds no thread or
+ * data key. If it expires or is evicted, its client opens a new one. Safe for use by many threads.
  */
 final class ReadSessions {
   private static final int MAX_SESSIONS = 2048;

@@ -9,7 +9,10 @@ import io.netty.channel.FileRegion;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 
-/** Counts the bytes that a connection sends with {@code sendfile}, that is, without a copy in user space. This handler is closest to the socket in Netty's pipeline, so it does not count a {@link FileRegion} that another handler has turned into buffers.
+/**
+ * Counts the bytes that a connection sends with {@code sendfile}, that is, without a copy in user
+ * space. This handler is closest to the socket in Netty's pipeline, so it does not count a {@link
+ * FileRegion} that another handler has turned into buffers.
  */
 @ChannelHandler.Sharable
 final class SendfileByteCounter extends ChannelOutboundHandlerAdapter {

@@ -23,7 +23,9 @@ final class SendfileWatchdog {
    */
   static final int BLOCKED_SECONDS = 20;
 
-  /** A running {@code sendfile} transfer. Only the watchdog thread accesses {@code blockedSeconds}. */
+  /**
+   * A running {@code sendfile} transfer. Only the watchdog thread accesses {@code blockedSeconds}.
+   */
   private static final class ActiveSend {
     final SnapshotId snapshot;
     final int segment;
@@ -50,8 +52,10 @@ final class SendfileWatchdog {
     return () -> sends.remove(send);
   }
 
-  /** Detects event loops that are blocked while sending segment files. Must be called every second.
- * @param suspect called once for each hung transfer, with its snapshot and segment number
+  /**
+   * Detects event loops that are blocked while sending segment files. Must be called every second.
+   *
+   * @param suspect called once for each hung transfer, with its snapshot and segment number
    */
   void watch(ObjIntConsumer<SnapshotId> suspect) {
     for (ActiveSend send : sends) {

@@ -52,7 +52,9 @@ public final class TransferSetupHandler {
         && PATH.matcher(String.valueOf(request.path())).matches();
   }
 
-  /** Whether this is the POST to the control port with which a client asks to open a read session. */
+  /**
+   * Whether this is the POST to the control port with which a client asks to open a read session.
+   */
   static boolean opensSession(HttpServerRequest request) {
     return request.method().equals(HttpMethod.POST)
         && SESSION.matcher(String.valueOf(request.path())).matches();

@@ -29,8 +29,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Routes users' uploads, downloads and read sessions to their handlers. For each segment or session, the client first sends its ticket and a new transfer key to the control port, over TLS. The block port then carries the bytes, sealed with the transfer key. So
- * neither a ticket nor a plain byte crosses the block port, and no user learns a stored data key.
+ * Routes users' uploads, downloads and read sessions to their handlers. For each segment or
+ * session, the client first sends its ticket and a new transfer key to the control port, over TLS.
+ * The block port then carries the bytes, sealed with the transfer key. So neither a ticket nor a
+ * plain byte crosses the block port, and no user learns a stored data key.
  */
 public final class UserTransferDispatcher implements AutoCloseable {
 

@@ -27,7 +27,10 @@ final class ChallengeIssuer {
     this.start = steady.instant();
   }
 
-  /** Returns a new challenge: {@code <certificateSha256>-<time>.<MAC>}. A host can compare that hash with the TLS certificate that it sees, and so detect a man in the middle who relays the agent's challenge.
+  /**
+   * Returns a new challenge: {@code <certificateSha256>-<time>.<MAC>}. A host can compare that hash
+   * with the TLS certificate that it sees, and so detect a man in the middle who relays the agent's
+   * challenge.
    */
   String next(String certificateSha256) {
     return withMac(certificateSha256 + "-" + Duration.between(start, steady.instant()).toNanos());

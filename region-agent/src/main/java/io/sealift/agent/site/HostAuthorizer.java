@@ -52,9 +52,12 @@ public final class HostAuthorizer {
   private volatile boolean isCaughtUp;
   private volatile BooleanSupplier isCutOff = () -> false;
 
-  /** Creates an authorizer, which refuses all hosts until it gets a view.
- * @param time estimates the coordinators' clock
- * @param steady a monotonic clock */
+  /**
+   * Creates an authorizer, which refuses all hosts until it gets a view.
+   *
+   * @param time estimates the coordinators' clock
+   * @param steady a monotonic clock
+   */
   public HostAuthorizer(RegionId region, CoordinatorTimeEstimator time, InstantSource steady) {
     this.region = region;
     this.time = time;
@@ -201,7 +204,9 @@ public final class HostAuthorizer {
     return hasContact ? Optional.empty() : Optional.of(new OfflineStatus(lastHeard()));
   }
 
-  /** Returns the seconds since the site lost contact with the coordinators, or 0 if it has contact. */
+  /**
+   * Returns the seconds since the site lost contact with the coordinators, or 0 if it has contact.
+   */
   public long secondsAlone() {
     return alone().map(site -> Duration.between(site.since(), time.now()).toSeconds()).orElse(0L);
   }
@@ -228,7 +233,10 @@ public final class HostAuthorizer {
     return view.orElseThrow(this::noView);
   }
 
-  /** Makes all host requests fail with {@code why}, or serves them again if it is empty. Used when only a newer Sealift can read the newest view. That view might revoke any right, so falling back to the previous view is not safe.
+  /**
+   * Makes all host requests fail with {@code why}, or serves them again if it is empty. Used when
+   * only a newer Sealift can read the newest view. That view might revoke any right, so falling
+   * back to the previous view is not safe.
    */
   void refuseAll(Optional<NewerReleaseException> why) {
     newer = why;

@@ -58,7 +58,10 @@ final class SavedViewFiles implements AutoCloseable {
   private static final JsonMessageCodec<CoordinatorTimeEstimator.Estimate> TIMES =
       JsonMessageCodec.lenient(CoordinatorTimeEstimator.Estimate.class);
 
-  /** The content of the key file: the wrapped data key that encrypts all other files of the saved view, and the id of the key ring that can unwrap it. */
+  /**
+   * The content of the key file: the wrapped data key that encrypts all other files of the saved
+   * view, and the id of the key ring that can unwrap it.
+   */
   record StateKey(KeyRingId ringId, WrappedKey wrappedKey) {}
 
   private final Path directory;
@@ -85,7 +88,10 @@ final class SavedViewFiles implements AutoCloseable {
     return new SavedViewFiles(directory, saved.ringId(), kms.unwrap(saved.wrappedKey(), context));
   }
 
-  /** Sets up the directory for saving views: deletes any view and time saved earlier, and stores the wrapped data key that will encrypt the new files. */
+  /**
+   * Sets up the directory for saving views: deletes any view and time saved earlier, and stores the
+   * wrapped data key that will encrypt the new files.
+   */
   static SavedViewFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
     // Never follow a symbolic link here: an attacker who can write to the store could point it at

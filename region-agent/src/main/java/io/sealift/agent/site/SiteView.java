@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A complete, immutable version of a site's view: its images, access keys and encryption keys, indexed for answering hosts. */
+/**
+ * A complete, immutable version of a site's view: its images, access keys and encryption keys,
+ * indexed for answering hosts.
+ */
 final class SiteView {
 
   private final ViewHead head;

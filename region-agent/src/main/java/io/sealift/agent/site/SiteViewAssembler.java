@@ -19,7 +19,10 @@ final class SiteViewAssembler {
   private Optional<ViewHead> waiting = Optional.empty();
   private Optional<SiteView> view = Optional.empty();
 
-  /** The parts of the view (head or pages) that only a newer Sealift release can parse: the parse error, by Kafka record key. */
+  /**
+   * The parts of the view (head or pages) that only a newer Sealift release can parse: the parse
+   * error, by Kafka record key.
+   */
   private final Map<String, NewerReleaseException> unusable = new HashMap<>();
 
   void addNewer(String key, NewerReleaseException why) {
@@ -69,7 +72,10 @@ final class SiteViewAssembler {
     }
   }
 
-  /** Adopts the view that was saved before the restart as the current one, unless this assembler already has a view. */
+  /**
+   * Adopts the view that was saved before the restart as the current one, unless this assembler
+   * already has a view.
+   */
   void restore(SiteView saved) {
     view = view.or(() -> Optional.of(saved));
   }

@@ -11,7 +11,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Assembles the site's view from the records of the region's view topic, and hands each complete view to the {@link HostAuthorizer}. If Kafka loses the topic, the last view stays in use. */
+/**
+ * Assembles the site's view from the records of the region's view topic, and hands each complete
+ * view to the {@link HostAuthorizer}. If Kafka loses the topic, the last view stays in use.
+ */
 final class SiteViewListener implements RecordHandler {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteViewListener.class);
@@ -23,7 +26,10 @@ final class SiteViewListener implements RecordHandler {
   private boolean isCaughtUp;
   volatile Consumer<ViewMessage> observer = message -> {};
 
-  /** Creates a listener that gives each new view to {@code access} and then runs {@code report}, which must not block. */
+  /**
+   * Creates a listener that gives each new view to {@code access} and then runs {@code report},
+   * which must not block.
+   */
   SiteViewListener(HostAuthorizer access, Runnable report) {
     this.access = access;
     this.report = report;

@@ -78,7 +78,10 @@ public final class SiteViewService implements AutoCloseable {
     this.listener = new SiteViewListener(access, this::saveSoon);
   }
 
-  /** Loads the view that was saved on disk before the restart, which needs no Kafka, and starts saving periodically. Decrypting the view needs the region's keys, so this method blocks during an outage of Vault or the bucket.
+  /**
+   * Loads the view that was saved on disk before the restart, which needs no Kafka, and starts
+   * saving periodically. Decrypting the view needs the region's keys, so this method blocks during
+   * an outage of Vault or the bucket.
    *
    * @return whether the agent now serves hosts
    */
@@ -96,7 +99,9 @@ public final class SiteViewService implements AutoCloseable {
     return access.view().isPresent();
   }
 
-  /** Loads the saved view and the saved estimate of the coordinators' clock. Ignores damaged files, and throws only in an outage of the key service.
+  /**
+   * Loads the saved view and the saved estimate of the coordinators' clock. Ignores damaged files,
+   * and throws only in an outage of the key service.
    */
   private synchronized void open() throws KmsException {
     try {
@@ -158,7 +163,10 @@ public final class SiteViewService implements AutoCloseable {
     return access.view().map(view -> view.head().state());
   }
 
-  /** Returns the handler for the records of the region's view topic. It updates the site's view, and also passes each message to {@code observer}. */
+  /**
+   * Returns the handler for the records of the region's view topic. It updates the site's view, and
+   * also passes each message to {@code observer}.
+   */
   public RecordHandler listener(Consumer<ViewMessage> observer) {
     listener.observer = observer;
     return listener;
@@ -186,8 +194,12 @@ public final class SiteViewService implements AutoCloseable {
     }
   }
 
-  /** Saves the view and the estimate of the coordinators' clock, and returns the report to send to the coordinators, if any.
- * @param isReportDue false if this call only retries a failed save; another failure is then not reported
+  /**
+   * Saves the view and the estimate of the coordinators' clock, and returns the report to send to
+   * the coordinators, if any.
+   *
+   * @param isReportDue false if this call only retries a failed save; another failure is then not
+   *     reported
    */
   private synchronized Optional<ViewApplied> save(boolean isReportDue) {
     hasFailed = false;
@@ -257,7 +269,9 @@ public final class SiteViewService implements AutoCloseable {
     }
   }
 
-  /** Stops the service, and saves its estimate of the coordinators' clock. Otherwise that estimate could jump back at the next start, and make expired access keys valid again.
+  /**
+   * Stops the service, and saves its estimate of the coordinators' clock. Otherwise that estimate
+   * could jump back at the next start, and make expired access keys valid again.
    */
   @Override
   public synchronized void close() {

@@ -76,7 +76,10 @@ public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
     }
   }
 
-  /** Returns the descriptions of the keys in the site's view. Refuses the request unless the scope of the caller's access key covers the image {@code owner/name}. */
+  /**
+   * Returns the descriptions of the keys in the site's view. Refuses the request unless the scope
+   * of the caller's access key covers the image {@code owner/name}.
+   */
   private List<KeyJson> keysFor(HostAccessKey caller, AccountId owner, String name) {
     HostAuthorizer.Rights rights = access.require(caller);
     if (!name.matches("[^/]{1,256}")) {

@@ -295,7 +295,9 @@ public final class CommittedSnapshots implements ReferencedFiles {
     return UnlockedSnapshot.of(read(snapshot), keys.uncached());
   }
 
-  /** Opens a snapshot, and checks it against the journal's hashes in {@code expected}. Checks the manifest before unwrapping its key, or a damaged key id would look like a missing key.
+  /**
+   * Opens a snapshot, and checks it against the journal's hashes in {@code expected}. Checks the
+   * manifest before unwrapping its key, or a damaged key id would look like a missing key.
    */
   public UnlockedSnapshot open(SnapshotVerificationRange expected)
       throws StoreException, KmsException {

@@ -19,7 +19,9 @@ import java.util.Optional;
  * the digest is left to the receiver.
  */
 public final class StoredDisk implements Disk {
-  /** Opens the segment files for a {@link StoredDisk}, checks its key, and is told of failed reads. */
+  /**
+   * Opens the segment files for a {@link StoredDisk}, checks its key, and is told of failed reads.
+   */
   interface Segments extends AutoCloseable {
     /**
      * Opens a segment. Empty if it holds no data.
@@ -127,7 +129,8 @@ public final class StoredDisk implements Disk {
     }
   }
 
-  /** Reads a non-zero block into {@code buffer}, and verifies it against its hash.
+  /**
+   * Reads a non-zero block into {@code buffer}, and verifies it against its hash.
    *
    * @throws FailureException with {@code SOURCE_CORRUPT} unless the block matches its hash
    */

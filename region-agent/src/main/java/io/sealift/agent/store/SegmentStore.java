@@ -29,13 +29,18 @@ import java.util.function.ObjIntConsumer;
  * may use one store at the same time. Safe for use by many threads.
  */
 public interface SegmentStore {
-  /** Whether the directory or bucket still holds the store that was opened, judging by {@code store.json}. If not, as after an unmount, the other methods throw instead of reporting a file as missing, durable or deleted.
+  /**
+   * Whether the directory or bucket still holds the store that was opened, judging by {@code
+   * store.json}. If not, as after an unmount, the other methods throw instead of reporting a file
+   * as missing, durable or deleted.
    *
    * @throws StoreException if {@code store.json} is damaged or cannot be read
    */
   boolean isMounted() throws StoreException;
 
-  /** Throws if the store is no longer mounted. Without this check, an empty mount point would make all its files look deleted.
+  /**
+   * Throws if the store is no longer mounted. Without this check, an empty mount point would make
+   * all its files look deleted.
    *
    * @throws StoreException if it is not: with {@code STORE_FAILED} for a directory, and {@code
    *     STORE_UNAVAILABLE} for a bucket
@@ -114,7 +119,9 @@ public interface SegmentStore {
    */
   StoreSpace space() throws StoreException;
 
-  /** Returns the transfer cache, which holds patches, and the segment files of attempts that have not reported success yet. Deleting a snapshot also deletes its cached files.
+  /**
+   * Returns the transfer cache, which holds patches, and the segment files of attempts that have
+   * not reported success yet. Deleting a snapshot also deletes its cached files.
    */
   TransferCache cache();
 
@@ -126,7 +133,9 @@ public interface SegmentStore {
    */
   List<SnapshotId> snapshots() throws StoreException;
 
-  /** Durably creates an empty, uncommitted snapshot, to which attempts can then add segment files. Does nothing if the snapshot exists.
+  /**
+   * Durably creates an empty, uncommitted snapshot, to which attempts can then add segment files.
+   * Does nothing if the snapshot exists.
    *
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage
@@ -207,7 +216,9 @@ public interface SegmentStore {
    */
   boolean isCommitted(SnapshotId snapshot) throws StoreException;
 
-  /** Throws if the snapshot is already committed. A task to write to such a snapshot means that the journal is older than the store, as after a restore from a backup.
+  /**
+   * Throws if the snapshot is already committed. A task to write to such a snapshot means that the
+   * journal is older than the store, as after a restore from a backup.
    *
    * @throws StoreException with {@code STORE_FAILED} if the snapshot has a manifest
    */

@@ -20,7 +20,10 @@ public final class StoreAcceptanceTracker {
   private final StoreIdentity own;
   private final Map<RegionId, StoreAccepted> accepted = new HashMap<>();
 
-  /** Whether the coordinators have accepted this agent's store as the region's store, according to their directives. */
+  /**
+   * Whether the coordinators have accepted this agent's store as the region's store, according to
+   * their directives.
+   */
   public enum Verdict {
     /**
      * No store is recorded for the region yet, so the agent must ask the coordinators to accept its
@@ -43,7 +46,10 @@ public final class StoreAcceptanceTracker {
     this.own = own;
   }
 
-  /** Records which store a coordinator has accepted for a region. Must also be called for other regions, because their directives show which cluster the agent is connected to. */
+  /**
+   * Records which store a coordinator has accepted for a region. Must also be called for other
+   * regions, because their directives show which cluster the agent is connected to.
+   */
   public synchronized void apply(StoreAccepted order) {
     accepted.put(order.region(), order);
     notifyAll();
@@ -66,7 +72,10 @@ public final class StoreAcceptanceTracker {
     return foreign ? Verdict.ANOTHER_CLUSTER : Verdict.UNKNOWN;
   }
 
-  /** Waits up to {@code timeout} until the coordinators have accepted some store for this region. Returns the verdict on this agent's store, also after a timeout. */
+  /**
+   * Waits up to {@code timeout} until the coordinators have accepted some store for this region.
+   * Returns the verdict on this agent's store, also after a timeout.
+   */
   public synchronized Verdict await(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     long left = timeout.toNanos();

@@ -86,7 +86,9 @@ public final class StoreException extends FailureException {
     return of("read " + segment, cause);
   }
 
-  /** Whether this error suggests that a snapshot's file is missing, altered, or unreadable because of a disk error. False if file permissions only denied access.
+  /**
+   * Whether this error suggests that a snapshot's file is missing, altered, or unreadable because
+   * of a disk error. False if file permissions only denied access.
    */
   public boolean isDamage() {
     return isDiskError()
@@ -125,7 +127,9 @@ public final class StoreException extends FailureException {
         "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
   }
 
-  /** Sleeps for the next backoff delay if this exception is an outage that can still be retried. Otherwise throws it.
+  /**
+   * Sleeps for the next backoff delay if this exception is an outage that can still be retried.
+   * Otherwise throws it.
    *
    * @throws StoreException this exception if it is not an outage or the retry deadline has passed,
    *     or one with {@code AGENT_STOPPING} after an interrupt

@@ -33,7 +33,10 @@ public final class StoreLayout {
 
   private StoreLayout() {}
 
-  /** Returns the file name prefix that all attempts at a segment share, such as {@code 00000007-} for segment 7. */
+  /**
+   * Returns the file name prefix that all attempts at a segment share, such as {@code 00000007-}
+   * for segment 7.
+   */
   public static String prefixOf(int segment) {
     return "%08d-".formatted(segment);
   }
@@ -57,7 +60,10 @@ public final class StoreLayout {
         : Optional.empty();
   }
 
-  /** Whether {@code name} is the name of a segment file, either a complete one or one that an attempt has not finished. */
+  /**
+   * Whether {@code name} is the name of a segment file, either a complete one or one that an
+   * attempt has not finished.
+   */
   public static boolean isOfAttempt(String name) {
     return SEGMENT.matcher(name).matches();
   }

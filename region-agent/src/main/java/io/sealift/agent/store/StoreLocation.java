@@ -62,7 +62,10 @@ public interface StoreLocation extends AutoCloseable {
    */
   SegmentStore open(long reserveBytes) throws StoreException;
 
-  /** Returns a hint for the error message when this location does not hold the region's store, such as "mount the region's store there". */
+  /**
+   * Returns a hint for the error message when this location does not hold the region's store, such
+   * as "mount the region's store there".
+   */
   String advice();
 
   /**

@@ -124,7 +124,10 @@ public final class TransferCache {
         .toList();
   }
 
-  /** Deletes a segment's partial files from the cache. Running attempts are unaffected, because they keep their files open. */
+  /**
+   * Deletes a segment's partial files from the cache. Running attempts are unaffected, because they
+   * keep their files open.
+   */
   public void deleteParts(SnapshotId snapshot, int segment) {
     entries(partsOf(snapshot, segment)).forEach(part -> delete(part.path()));
   }
@@ -147,7 +150,10 @@ public final class TransferCache {
     return directory.resolve(PATCH + newer + "." + segment + "." + older);
   }
 
-  /** Returns a unique temporary path for writing a patch file, which the caller renames to {@code patch} when it is complete. */
+  /**
+   * Returns a unique temporary path for writing a patch file, which the caller renames to {@code
+   * patch} when it is complete.
+   */
   public Path draftOf(Path patch) throws IOException {
     return directory().resolve(DRAFT + patch.getFileName() + "." + UUID.randomUUID());
   }
@@ -300,7 +306,9 @@ public final class TransferCache {
         .toList();
   }
 
-  /** Deletes a cached file. A failure is only logged, because the next {@link #sweep} tries again. */
+  /**
+   * Deletes a cached file. A failure is only logged, because the next {@link #sweep} tries again.
+   */
   public static void delete(Path file) {
     try {
       Files.deleteIfExists(file);

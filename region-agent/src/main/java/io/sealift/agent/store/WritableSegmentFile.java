@@ -35,7 +35,9 @@ public interface WritableSegmentFile extends AutoCloseable {
    */
   void read(ByteBuffer into, long position) throws StoreException;
 
-  /** Syncs the bytes written so far to disk, so that a later attempt can resume from them even after a power cut.
+  /**
+   * Syncs the bytes written so far to disk, so that a later attempt can resume from them even after
+   * a power cut.
    *
    * @throws StoreException as {@link #write} does
    */

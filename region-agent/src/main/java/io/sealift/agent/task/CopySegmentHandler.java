@@ -58,7 +58,10 @@ public record CopySegmentHandler(
     AttemptMetrics metrics)
     implements TaskHandler<TaskMessage.CopySegment> {
 
-  /** The snapshot to copy from, with its data key and its segment hashes, which were verified against the disk digest in the task. */
+  /**
+   * The snapshot to copy from, with its data key and its segment hashes, which were verified
+   * against the disk digest in the task.
+   */
   private record Source(SourceSnapshot snapshot, DataKey dataKey, DiskHashes hashes) {}
 
   /**
@@ -232,7 +235,9 @@ public record CopySegmentHandler(
                 task.base().map(id -> new PatchDownload.LocalDeltaBase(bases, id, older, reuse)));
   }
 
-  /** Returns a factory that caches the received patch under this region's snapshot ids and data key, so that a hub can serve it to its sites. Empty unless the task asks to pass the patch on.
+  /**
+   * Returns a factory that caches the received patch under this region's snapshot ids and data key,
+   * so that a hub can serve it to its sites. Empty unless the task asks to pass the patch on.
    */
   private Optional<HubPatchCacheWriter.WriterFactory> passedOn(CopyAttempt work) {
     TaskMessage.CopySegment task = work.task();

@@ -31,8 +31,12 @@ final class ManifestReportBatcher {
   private Optional<SnapshotId> sent;
   private Optional<SnapshotId> last;
 
-  /** Creates an empty batcher.
- * @param after the last snapshot that an earlier attempt at this task has reported, after which this attempt resumes; empty to start at the beginning */
+  /**
+   * Creates an empty batcher.
+   *
+   * @param after the last snapshot that an earlier attempt at this task has reported, after which
+   *     this attempt resumes; empty to start at the beginning
+   */
   ManifestReportBatcher(AttemptContext context, Optional<SnapshotId> after) {
     this.context = context;
     this.sent = after;

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Dispatches each task to the handler that is registered for its type. Safe for use by many threads once all handlers are registered. */
+/**
+ * Dispatches each task to the handler that is registered for its type. Safe for use by many threads
+ * once all handlers are registered.
+ */
 public final class TaskHandlerRegistry implements TaskHandler<TaskMessage> {
   private final Map<Class<?>, TaskHandler<TaskMessage>> kinds = new HashMap<>();
 

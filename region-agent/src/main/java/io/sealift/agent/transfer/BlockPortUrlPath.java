@@ -24,7 +24,10 @@ public record BlockPortUrlPath(Kind kind, SnapshotId snapshot, int segment, int 
     SEGMENTS,
     /** The segment's patch against the source's copy of the older version. */
     PATCHES,
-    /** A patch for the segment, computed from the fingerprints that the requesting site has sent of its older version. */
+    /**
+     * A patch for the segment, computed from the fingerprints that the requesting site has sent of
+     * its older version.
+     */
     SURVEYED_PATCHES,
     /**
      * Asks the source to check the segment's head and one block. The response is one byte if both

@@ -54,7 +54,8 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
     T with(AgentRegistered agent) throws FailureException;
   }
 
-  /** Calls the region's agents in random order until one succeeds, and returns its result.
+  /**
+   * Calls the region's agents in random order until one succeeds, and returns its result.
    *
    * @throws FailureException the call's failure: at once unless {@link #retryMayHelp}, and
    *     otherwise after several rounds over all agents; {@code SOURCE_UNREACHABLE} if the region

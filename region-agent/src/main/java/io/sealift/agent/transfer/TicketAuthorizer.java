@@ -119,7 +119,11 @@ public record TicketAuthorizer(
     }
   }
 
-  /** Sends a signed error response to a block port request. The signature also covers the request as received, so the caller can detect an error that an attacker forged, or provoked by altering the request. */
+  /**
+   * Sends a signed error response to a block port request. The signature also covers the request as
+   * received, so the caller can detect an error that an attacker forged, or provoked by altering
+   * the request.
+   */
   public void refuse(HttpServerRequest request, HttpRefusalException refused) {
     UnaryOperator<String> all = name -> String.join(",", request.headers().getAll(name));
     String authorization = all.apply("Authorization");

@@ -10,9 +10,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The inputs and the report of one restore.
- * @param chosen the backup to restore from
+/**
+ * The inputs and the report of one restore.
  *
+ * @param chosen the backup to restore from
  * @param replaceJournal whether an intact journal is replaced, too
  */
 public record RestoreContext(
@@ -27,7 +28,8 @@ public record RestoreContext(
   }
 
   /**
-   * Opens one of the {@link #newerFiles}. Empty if that backup belongs to another cluster, or is in fact older than the chosen backup, by the creation time in its signed metadata.
+   * Opens one of the {@link #newerFiles}. Empty if that backup belongs to another cluster, or is in
+   * fact older than the chosen backup, by the creation time in its signed metadata.
    *
    * @throws IOException if the backup is unreadable or damaged, or needs another recovery key
    */

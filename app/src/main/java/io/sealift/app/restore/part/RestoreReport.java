@@ -108,7 +108,10 @@ public final class RestoreReport {
     return exitCode != ExitCode.DONE;
   }
 
-  /** Prints {@code next}, the steps that the user must still take, and returns the exit code of the whole restore. */
+  /**
+   * Prints {@code next}, the steps that the user must still take, and returns the exit code of the
+   * whole restore.
+   */
   public ExitCode end(List<String> next) {
     if (!next.isEmpty()) {
       printout.line("");

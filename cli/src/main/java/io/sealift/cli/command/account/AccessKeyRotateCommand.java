@@ -76,7 +76,10 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
         producer.request());
   }
 
-  /** Returns what the old access key may do, such as pull or push. Refuses a scope with restrictions that only a newer Sealift release knows, because the new key would lack them and so have more rights.
+  /**
+   * Returns what the old access key may do, such as pull or push. Refuses a scope with restrictions
+   * that only a newer Sealift release knows, because the new key would lack them and so have more
+   * rights.
    */
   private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
     for (KeyPermission known : KeyPermission.values()) {

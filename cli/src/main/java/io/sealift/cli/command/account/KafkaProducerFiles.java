@@ -37,7 +37,10 @@ final class KafkaProducerFiles {
     return directory != null;
   }
 
-  /** Returns the {@code kafka} field of the request that creates the access key: true with {@code --kafka DIR}, and otherwise empty. First checks that DIR is usable, because the coordinator returns the key's secret only once.
+  /**
+   * Returns the {@code kafka} field of the request that creates the access key: true with {@code
+   * --kafka DIR}, and otherwise empty. First checks that DIR is usable, because the coordinator
+   * returns the key's secret only once.
    */
   Optional<Boolean> request() throws IOException, CommandFailure {
     if (directory == null) {

@@ -50,7 +50,11 @@ final class LoginPrinter {
     return Map.of("login", login.text());
   }
 
-  /** Builds the login string for a new access key, normally with the address that the cluster advertises. Uses the address in {@code own}, the current user's settings, if that has a publicly trusted certificate (a reverse proxy), or if the cluster advertises no external address.
+  /**
+   * Builds the login string for a new access key, normally with the address that the cluster
+   * advertises. Uses the address in {@code own}, the current user's settings, if that has a
+   * publicly trusted certificate (a reverse proxy), or if the cluster advertises no external
+   * address.
    */
   static LoginString choose(NewAccessKey made, ClientSettings own, UserMessages notes)
       throws IOException {
@@ -75,7 +79,10 @@ final class LoginPrinter {
     return url.matches("https?://(localhost|127\\.[0-9.]+|\\[[0:]+1])([:/].*)?");
   }
 
-  /** If standard output is redirected to a file, as in {@code >ci.login}, restricts that file to its owner: it will hold a secret, and shells create files world-readable. A non-empty file keeps its mode, because it could be a shared log.
+  /**
+   * If standard output is redirected to a file, as in {@code >ci.login}, restricts that file to its
+   * owner: it will hold a secret, and shells create files world-readable. A non-empty file keeps
+   * its mode, because it could be a shared log.
    */
   static void protect(Path output, UserMessages notes) {
     try {

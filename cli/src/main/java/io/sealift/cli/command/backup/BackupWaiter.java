@@ -16,7 +16,9 @@ final class BackupWaiter {
 
   private BackupWaiter() {}
 
-  /** Waits until the head office's backup has ended. Then waits up to 30 seconds more while any machine matches {@code isAwaited}. Returns the backup status of all machines.
+  /**
+   * Waits until the head office's backup has ended. Then waits up to 30 seconds more while any
+   * machine matches {@code isAwaited}. Returns the backup status of all machines.
    */
   static BackupApi.BackupsJson settled(ApiClient client, Predicate<MachineBackupJson> isAwaited)
       throws IOException, InterruptedException {

@@ -56,7 +56,10 @@ public record ListCommandDefinition<A, T>(
     Function<A, List<T>> rows,
     List<Filter> filters,
     List<Column<T>> columns) {
-  /** An option {@code --NAME} that selects rows, and is sent as the query parameter {@code NAME}. {@code label} is the value's placeholder in the help, such as {@code REGION}. */
+  /**
+   * An option {@code --NAME} that selects rows, and is sent as the query parameter {@code NAME}.
+   * {@code label} is the value's placeholder in the help, such as {@code REGION}.
+   */
   public record Filter(String name, String label, String description) {}
 
   /** One column of the human-readable table. */
@@ -224,7 +227,9 @@ public record ListCommandDefinition<A, T>(
         : "every " + QuantityFormat.duration(scrub.everySeconds());
   }
 
-  /** Returns the job's image for the table, as {@code web:7} or {@code web:7 (repair)}. The suffix explains jobs that the cluster has started by itself.
+  /**
+   * Returns the job's image for the table, as {@code web:7} or {@code web:7 (repair)}. The suffix
+   * explains jobs that the cluster has started by itself.
    */
   private static String subject(JobJson job) {
     return ImageNames.version(job) + (job.kind().is(JobKind.REPAIR) ? " (repair)" : "");

@@ -176,7 +176,10 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
         : "not checked: no agent answers there";
   }
 
-  /** Returns a suffix that says when the copy to this region would start, such as {@code ", starts now"}. Returns an empty string if the coordinator gave a reason for waiting, which is printed on a separate line.
+  /**
+   * Returns a suffix that says when the copy to this region would start, such as {@code ", starts
+   * now"}. Returns an empty string if the coordinator gave a reason for waiting, which is printed
+   * on a separate line.
    */
   private static String start(PlannedTarget target) {
     if (target.waitingReason().isPresent()) {

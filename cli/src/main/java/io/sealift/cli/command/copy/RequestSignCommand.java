@@ -116,7 +116,10 @@ public final class RequestSignCommand extends Subcommand {
     return given;
   }
 
-  /** Validates the request's JSON, and returns the key for its Kafka record: the request token of a copy request, or the id that a cancel request names. */
+  /**
+   * Validates the request's JSON, and returns the key for its Kafka record: the request token of a
+   * copy request, or the id that a cancel request names.
+   */
   private static String check(byte[] given) throws CommandFailure {
     try {
       Optional<CancelRequest> cancel = PartiallyParsedRequest.cancelIn(given);

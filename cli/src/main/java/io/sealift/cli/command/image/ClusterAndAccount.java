@@ -13,8 +13,11 @@ import java.util.function.Consumer;
  * notices a wrong login.
  */
 record ClusterAndAccount(URI endpoint, AccountId accountId) {
-  /** Fetches the caller's account, and prints it with the cluster's address.
- * @param source where the cluster's address was configured, such as {@code context berlin} */
+  /**
+   * Fetches the caller's account, and prints it with the cluster's address.
+   *
+   * @param source where the cluster's address was configured, such as {@code context berlin}
+   */
   static ClusterAndAccount announce(ApiClient client, String source, Consumer<String> notes)
       throws IOException, InterruptedException {
     AccountId account =

@@ -19,7 +19,9 @@ import picocli.CommandLine.Option;
 
 /** The options that say where an export writes, and in which format. Confined to one thread. */
 final class ExportOutputOptions {
-  /** The extensions of archives and disk formats that an export cannot write, and that {@link ImageFormat} does not know either.
+  /**
+   * The extensions of archives and disk formats that an export cannot write, and that {@link
+   * ImageFormat} does not know either.
    */
   private static final Set<String> FOREIGN =
       Set.of("ova ovf qcow qed vpc vma dmg tar tgz zip 7z gz xz zst bz2 lz4 lzo lzma".split(" "));
@@ -127,7 +129,10 @@ final class ExportOutputOptions {
     }
   }
 
-  /** Fails if the export cannot write this file, for example because it is a symbolic link, or exists and {@code --force} is not given. */
+  /**
+   * Fails if the export cannot write this file, for example because it is a symbolic link, or
+   * exists and {@code --force} is not given.
+   */
   void checkFile(Path file) throws IOException, CommandFailure {
     boolean exists = Files.exists(file, LinkOption.NOFOLLOW_LINKS);
     if (exists && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {

@@ -27,7 +27,9 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code image follow} that make up a {@link ImageFollowConfig}. */
 final class FollowOptions {
-  /** Matches the VM template names that all hypervisor platforms and systemd accept. Names such as {@code web.v7} are excluded, because they are reserved for the templates of older versions.
+  /**
+   * Matches the VM template names that all hypervisor platforms and systemd accept. Names such as
+   * {@code web.v7} are excluded, because they are reserved for the templates of older versions.
    */
   private static final String NAME =
       "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
@@ -144,7 +146,10 @@ final class FollowOptions {
     return RegionNameParser.parse("--region", Objects.requireNonNull(region));
   }
 
-  /** Validates the options without contacting the cluster. Returns the name for the VM template: the value of {@code --as}, or else the image's name without its account. */
+  /**
+   * Validates the options without contacting the cluster. Returns the name for the VM template: the
+   * value of {@code --as}, or else the image's name without its account.
+   */
   String check(String image) throws CommandFailure {
     if (ImageName.parse(image).isEmpty() || ImageName.hasVersion(image)) {
       throw CommandFailure.usage("NAME: must be a name without a version, such as web");
@@ -221,8 +226,11 @@ final class FollowOptions {
     return known;
   }
 
-  /** Merges {@code --set} into the saved settings. An empty value removes a setting.
- * @param kind the hypervisor platform, such as {@code proxmox} */
+  /**
+   * Merges {@code --set} into the saved settings. An empty value removes a setting.
+   *
+   * @param kind the hypervisor platform, such as {@code proxmox}
+   */
   private Map<String, String> settingsOver(Map<String, String> saved, String kind)
       throws IOException, CommandFailure {
     Map<String, String> all = new TreeMap<>(saved);
@@ -260,7 +268,9 @@ final class FollowOptions {
         && (region == null || region.equals(entry.region().value()));
   }
 
-  /** Returns the arguments for a suggested {@code image follow} command: those that select this configuration, followed by {@code option}, such as {@code --stop}.
+  /**
+   * Returns the arguments for a suggested {@code image follow} command: those that select this
+   * configuration, followed by {@code option}, such as {@code --stop}.
    */
   static Object[] naming(ImageFollowConfig entry, String option) {
     return Stream.concat(name(entry).stream(), Stream.of(option)).toArray();

@@ -30,7 +30,10 @@ import java.util.Optional;
  */
 record FollowedImageLookup(ApiClient client, String image) {
 
-  /** Returns the region that {@code host} has stated in its {@code image follow} status reports to the head office. Without a report, returns the default for {@code --region}. */
+  /**
+   * Returns the region that {@code host} has stated in its {@code image follow} status reports to
+   * the head office. Without a report, returns the default for {@code --region}.
+   */
   String regionOf(String host) throws IOException, InterruptedException, CommandFailure {
     List<String> regions =
         find().flatMap(NameJson::hosts).orElse(List.of()).stream()

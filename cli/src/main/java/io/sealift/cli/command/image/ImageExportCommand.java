@@ -194,8 +194,10 @@ public final class ImageExportCommand extends ClientCommand {
   }
 
   /**
-   * Downloads the next disk into a locked {@code .part} file, and recurses for the others, so that all locks are held until the end. {@code complete} has the files downloaded so far. The files get their final names only when all are complete, so that a failed
-   * transfer leaves no mix of two versions.
+   * Downloads the next disk into a locked {@code .part} file, and recurses for the others, so that
+   * all locks are held until the end. {@code complete} has the files downloaded so far. The files
+   * get their final names only when all are complete, so that a failed transfer leaves no mix of
+   * two versions.
    */
   private void toFiles(List<DiskDownload> downloads, List<PartialExportFile> complete)
       throws IOException, InterruptedException, CommandFailure {

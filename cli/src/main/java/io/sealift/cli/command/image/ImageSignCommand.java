@@ -48,7 +48,10 @@ import picocli.CommandLine.Parameters;
           + " vouches for."
     })
 public final class ImageSignCommand extends ClientCommand {
-  /** If the FILE argument is smaller than this, the command checks whether the user has passed the SSH key instead of the disk by mistake. */
+  /**
+   * If the FILE argument is smaller than this, the command checks whether the user has passed the
+   * SSH key instead of the disk by mistake.
+   */
   private static final int KEY_BYTES = 16 << 10;
 
   @Parameters(index = "0", paramLabel = "VERSION", description = "The version, as web:7.")

@@ -90,7 +90,10 @@ final class ImportInput implements AutoCloseable {
     return file instanceof DiskInput.FromUrl ? new DiskInput.FromFile(path()) : file;
   }
 
-  /** Returns the expected checksum if the disk comes from standard input, and otherwise empty. A pipe can be read only once, so its reader must verify the checksum. */
+  /**
+   * Returns the expected checksum if the disk comes from standard input, and otherwise empty. A
+   * pipe can be read only once, so its reader must verify the checksum.
+   */
   Optional<Checksum> pipedChecksum() {
     return path().equals(StdinDisk.ARGUMENT) ? expected : Optional.empty();
   }

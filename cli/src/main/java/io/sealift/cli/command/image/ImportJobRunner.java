@@ -71,7 +71,10 @@ final class ImportJobRunner {
     }
   }
 
-  /** Returns a hint on how to cancel the import job, for a command that exits and leaves the job running. */
+  /**
+   * Returns a hint on how to cancel the import job, for a command that exits and leaves the job
+   * running.
+   */
   String leave() {
     return "if nobody continues the import: " + program.command("job cancel", jobId);
   }

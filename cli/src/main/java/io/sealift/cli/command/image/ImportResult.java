@@ -22,8 +22,11 @@ record ImportResult(
     URI endpoint,
     AccountId accountId) {
 
-  /** Describes the finished image of an import.
- * @param upToDate whether the image existed already, so that nothing was uploaded */
+  /**
+   * Describes the finished image of an import.
+   *
+   * @param upToDate whether the image existed already, so that nothing was uploaded
+   */
   static ImportResult of(
       ImageJson image, ClusterAndAccount cluster, long sentBytes, boolean upToDate) {
     return new ImportResult(

@@ -80,7 +80,10 @@ final class ImportSigner {
     }
   }
 
-  /** Checks and returns {@code next}, the statement that the coordinator wants signed because another import took the version number in {@code refused}. The two must be equal except for a higher version number. Otherwise a compromised head office could get any content signed.
+  /**
+   * Checks and returns {@code next}, the statement that the coordinator wants signed because
+   * another import took the version number in {@code refused}. The two must be equal except for a
+   * higher version number. Otherwise a compromised head office could get any content signed.
    */
   private PublisherStatement after(PublisherStatement refused, PublisherStatement next)
       throws CommandFailure {

@@ -52,7 +52,10 @@ import picocli.CommandLine.Parameters;
       "Administrators only."
     })
 public final class RegionAddCommand extends ClientCommand {
-  /** How long {@code --replace} waits for the coordinator to consider the region's old machine dead. The coordinator notices only missing heartbeats, so this exceeds an idle agent's heartbeat interval.
+  /**
+   * How long {@code --replace} waits for the coordinator to consider the region's old machine dead.
+   * The coordinator notices only missing heartbeats, so this exceeds an idle agent's heartbeat
+   * interval.
    */
   private static final Duration SILENCE = Duration.ofMinutes(4);
 

@@ -47,7 +47,9 @@ final class ShareArguments {
     return Stream.concat(accounts.stream(), moreAccounts.stream()).distinct().toList();
   }
 
-  /** Returns what to share, as the API expects it: a name ({@code web}), a version ({@code web:7}), or with {@code --region} the id of that version's image in the region.
+  /**
+   * Returns what to share, as the API expects it: a name ({@code web}), a version ({@code web:7}),
+   * or with {@code --region} the id of that version's image in the region.
    */
   String reference(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (region == null) {

@@ -124,7 +124,10 @@ public class VersionStateCommand extends ClientCommand {
     return Optional.of(spec().commandLine().getParseResult().hasMatchedOption("--force"));
   }
 
-  /** Applies the command to a deleted version, such as {@code web:7}: {@code withdraw} forbids importing the same content again, and {@code release} lifts that ban. Returns false if nothing was done, because this is another command or the coordinator has no record of the version.
+  /**
+   * Applies the command to a deleted version, such as {@code web:7}: {@code withdraw} forbids
+   * importing the same content again, and {@code release} lifts that ban. Returns false if nothing
+   * was done, because this is another command or the coordinator has no record of the version.
    */
   private boolean changeDeleted(ApiClient client, String version)
       throws IOException, InterruptedException {

@@ -134,7 +134,9 @@ public final class DiskCreateCommand extends ClientCommand {
     }
   }
 
-  /** Looks up the source image at the coordinator. Fails if several regions are possible, because the new disk will depend on the chosen region's key for good.
+  /**
+   * Looks up the source image at the coordinator. Fails if several regions are possible, because
+   * the new disk will depend on the chosen region's key for good.
    */
   private ImageFound find(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
@@ -211,7 +213,9 @@ public final class DiskCreateCommand extends ClientCommand {
         new NewDiskKey(diskId, image.owner(), image.name(), keyFor(image)));
   }
 
-  /** Returns the key that encrypts the new disk's passphrase: {@code --key} if given, else the user's key that encrypts the image, else the region's service key.
+  /**
+   * Returns the key that encrypts the new disk's passphrase: {@code --key} if given, else the
+   * user's key that encrypts the image, else the region's service key.
    */
   private String keyFor(ImageJson image) throws CommandFailure {
     if (key != null) {

@@ -19,7 +19,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes {@code disk create} all-or-nothing: unless all disks were completed, {@link #close} deletes the new files, and removes the holds that protect their image from deletion. Never overwrites an existing file. Confined to one thread.
+/**
+ * Makes {@code disk create} all-or-nothing: unless all disks were completed, {@link #close} deletes
+ * the new files, and removes the holds that protect their image from deletion. Never overwrites an
+ * existing file. Confined to one thread.
  */
 final class DiskCreationTransaction implements AutoCloseable {
   private final DiskHoldClient holds;
@@ -74,8 +77,11 @@ final class DiskCreationTransaction implements AutoCloseable {
                 "--force"));
   }
 
-  /** Gives the finished temporary disk files their final names. Writes each {@code FILE.key} first, so that a crash leaves no disk or hold without it.
- * @param needHolds true for linked disks, whose image must be protected from deletion
+  /**
+   * Gives the finished temporary disk files their final names. Writes each {@code FILE.key} first,
+   * so that a crash leaves no disk or hold without it.
+   *
+   * @param needHolds true for linked disks, whose image must be protected from deletion
    */
   void publish(List<VmDiskFile> disks, boolean needHolds)
       throws IOException, InterruptedException, CommandFailure {

@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Adds and removes holds, which keep an image from being deleted while a linked disk on this
- * machine needs it. A hold names one file by host and path, so it does not cover a copy of that file.
+ * machine needs it. A hold names one file by host and path, so it does not cover a copy of that
+ * file.
  */
 record DiskHoldClient(ApiClient client) {
   /** Adds the disk's hold on its image. Idempotent. */

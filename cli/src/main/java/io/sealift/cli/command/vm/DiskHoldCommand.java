@@ -17,7 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code disk hold}: protects the image that an existing linked disk reads from against deletion. Needed after the disk file was moved or copied, or after a restore. */
+/**
+ * {@code disk hold}: protects the image that an existing linked disk reads from against deletion.
+ * Needed after the disk file was moved or copied, or after a restore.
+ */
 @Command(
     name = "hold",
     description =

@@ -11,7 +11,8 @@ import java.util.UUID;
  * The options that attach a disk to a libvirt or QEMU VM, quoted for bash. They contain no secret.
  *
  * @param file an absolute path
- * @param keyCommand a shell command that prints the disk's passphrase; empty for an unencrypted disk
+ * @param keyCommand a shell command that prints the disk's passphrase; empty for an unencrypted
+ *     disk
  */
 record HypervisorDiskOptions(
     Path file, UUID diskId, boolean isLinked, Optional<String> keyCommand) {

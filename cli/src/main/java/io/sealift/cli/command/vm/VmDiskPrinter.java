@@ -24,8 +24,11 @@ record VmDiskPrinter(CommandLine.Model.CommandSpec spec, CommandOutput printout)
 
   private record Listed(Path file, UUID diskId) {}
 
-  /** Prints the disks and their hypervisor options. The list must start with the system disk.
- * @param title gives the text that starts each disk's line */
+  /**
+   * Prints the disks and their hypervisor options. The list must start with the system disk.
+   *
+   * @param title gives the text that starts each disk's line
+   */
   void print(List<VmDiskFile> disks, Function<VmDiskFile, String> title)
       throws IOException, CommandFailure {
     List<Listed> listed = new ArrayList<>();

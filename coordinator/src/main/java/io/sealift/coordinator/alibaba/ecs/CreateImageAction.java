@@ -77,7 +77,10 @@ record CreateImageAction(EcsActionContext services) {
     return call.send(new CreateImage(request), id -> new ResponseFields().put("ImageId", id));
   }
 
-  /** Returns the snapshot ids that the request names: the system disk's first, then those of the data disks, ordered by device name. */
+  /**
+   * Returns the snapshot ids that the request names: the system disk's first, then those of the
+   * data disks, ordered by device name.
+   */
   private List<String> snapshots(RpcCall call) {
     RpcParameters given = call.parameters();
     List<RpcParameters> mappings = given.objects("DiskDeviceMapping");

@@ -37,7 +37,9 @@ final class ImageFilter {
   private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
   private final SearchConditions<Image> tests = new SearchConditions<>();
 
-  /** The image name that the request searches for ({@code ImageFamily} or {@code ImageName}), unless {@code ImageOwnerAlias} says whose images to search. See {@link #searched}.
+  /**
+   * The image name that the request searches for ({@code ImageFamily} or {@code ImageName}), unless
+   * {@code ImageOwnerAlias} says whose images to search. See {@link #searched}.
    */
   private Optional<String> bareName = Optional.empty();
 

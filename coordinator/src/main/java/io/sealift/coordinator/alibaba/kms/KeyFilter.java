@@ -14,8 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The {@code Filters} parameter of the KMS action {@code ListKeys}.
- * @param wanted the accepted values for each property, such as {@code KeyState}; a key must match every property */
+/**
+ * The {@code Filters} parameter of the KMS action {@code ListKeys}.
+ *
+ * @param wanted the accepted values for each property, such as {@code KeyState}; a key must match
+ *     every property
+ */
 record KeyFilter(Map<String, Set<String>> wanted) {
   private static final String NAME = "Filters";
   private static final int MAX_PAIRS = 10;

@@ -54,7 +54,10 @@ final class KeyResponseMapper {
         .formatted(key.region(), key.owner().map(AccountId::value).orElse(""), key.keyId().value());
   }
 
-  /** Returns the KMS API's id for a key version: a UUID that is derived from the key id and the version number, and so never changes. */
+  /**
+   * Returns the KMS API's id for a key version: a UUID that is derived from the key id and the
+   * version number, and so never changes.
+   */
   static String version(KeyDescription key, int version) {
     String text = key.keyId() + "/" + version;
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();

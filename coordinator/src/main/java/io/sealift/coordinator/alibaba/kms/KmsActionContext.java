@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import io.sealift.coordinator.http.RequestPipeline;
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
@@ -8,6 +7,7 @@ import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.http.RequestPipeline;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.rules.AccountScopedLookup;
@@ -167,7 +167,10 @@ public record KmsActionContext(
         409, code, "The request was rejected because the key is %s.".formatted(state.words()));
   }
 
-  /** Sends a key command to the engine, and completes once the region's agents have carried out the resulting operation. Fails with status 503 after a timeout, and 409 if the operation fails. */
+  /**
+   * Sends a key command to the engine, and completes once the region's agents have carried out the
+   * resulting operation. Fails with status 503 after a timeout, and 409 if the operation fails.
+   */
   CompletionStage<Operation> carryOut(RpcCall call, Command command) {
     return call.send(command, CopyJobId::new)
         .thenCompose(id -> operations.ended(id).handle(KmsActionContext::ended));

@@ -44,7 +44,10 @@ final class RotationInterval {
     return Optional.of(seconds);
   }
 
-  /** Formats a rotation interval as the client wrote it, such as {@code 365d}, because Terraform would report another spelling as a change. Without a matching saved spelling, uses seconds: {@code 31536000s}.
+  /**
+   * Formats a rotation interval as the client wrote it, such as {@code 365d}, because Terraform
+   * would report another spelling as a change. Without a matching saved spelling, uses seconds:
+   * {@code 31536000s}.
    */
   static String text(long seconds, KeyAttributes profile) {
     return profile.intervalText().filter(text -> seconds(text) == seconds).orElse(seconds + "s");

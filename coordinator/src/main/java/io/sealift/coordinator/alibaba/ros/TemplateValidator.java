@@ -109,7 +109,9 @@ final class TemplateValidator {
     }
   }
 
-  /** Returns the JSON expression that a template must have for this resource property, such as <code>{"Ref":"ImageId"}</code>. Each expression only passes on a template parameter.
+  /**
+   * Returns the JSON expression that a template must have for this resource property, such as
+   * <code>{"Ref":"ImageId"}</code>. Each expression only passes on a template parameter.
    */
   private static String honouredValue(String property) {
     return switch (property) {

@@ -9,7 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Limits the length of request bodies, and the number of long bodies that are read at once. A body is buffered before its sender is authenticated, so anyone could otherwise exhaust the memory.
+/**
+ * Limits the length of request bodies, and the number of long bodies that are read at once. A body
+ * is buffered before its sender is authenticated, so anyone could otherwise exhaust the memory.
  */
 final class BodyLimits {
   private static final int LONG_BODIES = 16;

@@ -48,9 +48,13 @@ public final class Paging {
     return parameters.text("MaxResults").isPresent() || parameters.text("NextToken").isPresent();
   }
 
-  /** Returns the page that the request selects, either with {@code NextToken} and {@code MaxResults} or with {@code PageNumber} and {@code PageSize}.
- * @param scope identifies the list; tokens of other lists are refused
- * @param place returns an item's sort key */
+  /**
+   * Returns the page that the request selects, either with {@code NextToken} and {@code MaxResults}
+   * or with {@code PageNumber} and {@code PageSize}.
+   *
+   * @param scope identifies the list; tokens of other lists are refused
+   * @param place returns an item's sort key
+   */
   public static <T> Page<T> byTokenOrNumber(
       RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place) {
     if (!isByToken(parameters)) {

@@ -72,7 +72,10 @@ public final class ResponseFields {
     return this;
   }
 
-  /** Adds tags as the ECS API shows them for images and snapshots: a list under {@code Tags.Tag} of objects with {@code TagKey} and {@code TagValue}. */
+  /**
+   * Adds tags as the ECS API shows them for images and snapshots: a list under {@code Tags.Tag} of
+   * objects with {@code TagKey} and {@code TagValue}.
+   */
   public ResponseFields tags(Map<String, String> tags) {
     return list("Tags", "Tag", pairs(tags, "TagKey", "TagValue"));
   }

@@ -28,7 +28,8 @@ record RpcRequest(
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9.:\\[\\]-]{1,255}");
 
   /**
-   * A placeholder for building the error response to a request that could not be parsed. It has {@code Format=JSON}, so that the error is sent as JSON.
+   * A placeholder for building the error response to a request that could not be parsed. It has
+   * {@code Format=JSON}, so that the error is sent as JSON.
    */
   static final RpcRequest UNKNOWN =
       new RpcRequest(

@@ -29,7 +29,10 @@ public final class ConsoleServer {
     return path.equals(ROOT) || path.startsWith(FOLDER);
   }
 
-  /** Serves the requested console file. Responds only after the whole request has arrived, and discards any request body. */
+  /**
+   * Serves the requested console file. Responds only after the whole request has arrived, and
+   * discards any request body.
+   */
   public void handle(HttpServerRequest request) {
     ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
     place.awaitBody();

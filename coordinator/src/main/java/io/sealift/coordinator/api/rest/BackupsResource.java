@@ -63,7 +63,10 @@ public record BackupsResource(ClusterBackupService backups) {
         new BackupFilesJson(backups.recovery().map(PublicRecoveryKeyFile::keys), backups.files()));
   }
 
-  /** Returns a piece of an encrypted backup file in base64, starting at the byte {@code offset}. Only for administrators. */
+  /**
+   * Returns a piece of an encrypted backup file in base64, starting at the byte {@code offset}.
+   * Only for administrators.
+   */
   private Response getBackupFile(RestCall call) {
     call.requireAdministrator();
     SealedBackup backup =

@@ -173,7 +173,11 @@ public record JobsResource(
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  /** Returns the job without those base images (older versions that its copies reuse) that are outside the scope of the caller's access key. A key with a wider scope may have started the job. */
+  /**
+   * Returns the job without those base images (older versions that its copies reuse) that are
+   * outside the scope of the caller's access key. A key with a wider scope may have started the
+   * job.
+   */
   private static JobJson inScope(RestCall call, JobJson job) {
     CallerIdentity caller = call.identity();
     Predicate<BaseJson> isSeen =

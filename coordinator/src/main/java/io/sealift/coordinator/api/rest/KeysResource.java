@@ -51,7 +51,9 @@ public record KeysResource(CatalogReader catalog) {
         .post(KeyApi.DESCRIBE_KEY, this::describeKey);
   }
 
-  /** Lists the encryption keys of the caller's account, and each region's default and service keys. */
+  /**
+   * Lists the encryption keys of the caller's account, and each region's default and service keys.
+   */
   private Response listKeys(RestCall call) {
     Optional<RegionId> region = call.query(KeyQuery.class).region();
     return Response.ok(

@@ -96,7 +96,10 @@ public final class BatchChanges {
     return state;
   }
 
-  /** Returns the time of this batch by the {@link EngineClock}, as opposed to the wall clock. Waits and deadlines use this time; users never see it. */
+  /**
+   * Returns the time of this batch by the {@link EngineClock}, as opposed to the wall clock. Waits
+   * and deadlines use this time; users never see it.
+   */
   public Instant time() {
     return time;
   }
@@ -284,7 +287,8 @@ public final class BatchChanges {
   }
 
   /**
-   * For each entity of this type written since the savepoint, maps its journal key to its value at the savepoint, or to empty if the entity is new.
+   * For each entity of this type written since the savepoint, maps its journal key to its value at
+   * the savepoint, or to empty if the entity is new.
    */
   public <E extends Entity> Map<String, Optional<E>> before(Savepoint since, Class<E> type) {
     Map<String, Optional<E>> first = new LinkedHashMap<>();

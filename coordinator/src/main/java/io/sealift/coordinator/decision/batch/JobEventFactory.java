@@ -58,7 +58,8 @@ public record JobEventFactory(IdSource ids, Instant now) {
   }
 
   /**
-   * Builds the event that answers a cancel request. The event goes to the sender's account, which differs from the job's if an administrator cancels another account's job.
+   * Builds the event that answers a cancel request. The event goes to the sender's account, which
+   * differs from the job's if an administrator cancels another account's job.
    */
   public JobEventMessage cancelAccepted(AccountId sender, CancelRequest request, CopyJob job) {
     Map<String, Object> data = new LinkedHashMap<>();

@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the time of the last heartbeat (by the {@link EngineClock}) and the progress of each published task. Tasks
- * are sorted by time, so that finding overdue tasks needs no full scan. Not journaled: a new owner
- * of the engine starts without this data. Confined to the engine's thread.
+ * Tracks the time of the last heartbeat (by the {@link EngineClock}) and the progress of each
+ * published task. Tasks are sorted by time, so that finding overdue tasks needs no full scan. Not
+ * journaled: a new owner of the engine starts without this data. Confined to the engine's thread.
  */
 public final class TaskLiveness {
   public static final int UPLOADS_AT_ONCE = 1_000;
@@ -135,7 +135,8 @@ public final class TaskLiveness {
    * Returns the region's running tasks that have not reported since {@code time}.
    *
    * @param listening the start of uninterrupted contact with the region's agents. A task that last
-   *     reported before this instant is not returned, because its reports might have been missed. It counts as not started again.
+   *     reported before this instant is not returned, because its reports might have been missed.
+   *     It counts as not started again.
    */
   public List<AgentTask> silent(ClusterState state, RegionId id, Instant listening, Instant time) {
     List<AgentTask> silent = new ArrayList<>();

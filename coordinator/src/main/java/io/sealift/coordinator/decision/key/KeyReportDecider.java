@@ -129,7 +129,10 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
     changes().remove(KeyAttributes.KIND + id);
   }
 
-  /** Whether two descriptions can be of the same key: they agree on its region and owner, which never change. */
+  /**
+   * Whether two descriptions can be of the same key: they agree on its region and owner, which
+   * never change.
+   */
   static boolean isSame(KeyDescription one, KeyDescription other) {
     return one.region().equals(other.region()) && one.owner().equals(other.owner());
   }

@@ -24,7 +24,8 @@ import java.util.Optional;
  */
 public record MissingKeyTracker(BatchChanges changes, RegionId region) {
   /**
-   * Handles a snapshot that a rebuild could not read. If the cause is a key or key version that a newer copy of the key ring could contain, records that key as missing and returns true.
+   * Handles a snapshot that a rebuild could not read. If the cause is a key or key version that a
+   * newer copy of the key ring could contain, records that key as missing and returns true.
    */
   public boolean skipped(ManifestProblem problem) {
     if (problem.keyId().isEmpty()) {

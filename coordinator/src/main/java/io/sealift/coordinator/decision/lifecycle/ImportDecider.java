@@ -67,7 +67,8 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Compares the import with the existing versions, and returns what the client must do next. Starts an upload or copy job only if needed: a repeated request token gets its earlier job.
+   * Compares the import with the existing versions, and returns what the client must do next.
+   * Starts an upload or copy job only if needed: a repeated request token gets its earlier job.
    *
    * @throws RefusedException with {@code IMPORT_RUNNING} while another client imports the same
    *     build, with {@code TOKEN_REUSED} if the token belongs to another request, or if the request

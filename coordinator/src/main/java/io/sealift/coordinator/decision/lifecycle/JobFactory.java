@@ -104,7 +104,8 @@ public record JobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Creates the job that repairs {@code broken} by copying {@code source}. The copy belongs to no image until it is complete, so a failed repair changes no image.
+   * Creates the job that repairs {@code broken} by copying {@code source}. The copy belongs to no
+   * image until it is complete, so a failed repair changes no image.
    */
   public CopyJobId repair(Snapshot broken, Snapshot source, TransferMode transfer) {
     CopyJobId id = newJobId();

@@ -10,7 +10,8 @@ final class RequestFingerprint {
   private RequestFingerprint() {}
 
   /**
-   * Returns the hexadecimal SHA-256 of the request's JSON, with map entries sorted by key. Fields with a {@code @JsonView} are left out: they are only hints, and can differ between retries.
+   * Returns the hexadecimal SHA-256 of the request's JSON, with map entries sorted by key. Fields
+   * with a {@code @JsonView} are left out: they are only hints, and can differ between retries.
    */
   static String of(Object request) {
     try {

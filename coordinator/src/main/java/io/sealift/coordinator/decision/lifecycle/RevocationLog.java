@@ -32,7 +32,8 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Records that a version was withdrawn ({@code revoked}) or reinstated. It reads the name's list of withdrawn builds, so call it after a withdrawal, but before a reinstatement.
+   * Records that a version was withdrawn ({@code revoked}) or reinstated. It reads the name's list
+   * of withdrawn builds, so call it after a withdrawal, but before a reinstatement.
    */
   public void version(VersionId id, boolean revoked) {
     for (ImageNameRecord.WithdrawnBuild withdrawn :
@@ -81,7 +82,9 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns a timestamp later than that of every revocation in the list. It comes from the wall clock where possible: a plain counter would repeat values that sites have seen if the head office lost its last journal records.
+   * Returns a timestamp later than that of every revocation in the list. It comes from the wall
+   * clock where possible: a plain counter would repeat values that sites have seen if the head
+   * office lost its last journal records.
    */
   private DecisionSequenceNumber nextStamp(Revocations list) {
     DecisionSequenceNumber byClock =

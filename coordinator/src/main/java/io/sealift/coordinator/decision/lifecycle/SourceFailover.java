@@ -134,7 +134,10 @@ public record SourceFailover(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the disk with a newly selected base (the similar snapshot that its copy reuses), because the copy's new source might lack the right to make a patch against the old base. Returns it unchanged if it is not prepared yet, or if the base has the same digest, as in a repair.
+   * Returns the disk with a newly selected base (the similar snapshot that its copy reuses),
+   * because the copy's new source might lack the right to make a patch against the old base.
+   * Returns it unchanged if it is not prepared yet, or if the base has the same digest, as in a
+   * repair.
    *
    * @param position the index of the disk in its image
    */

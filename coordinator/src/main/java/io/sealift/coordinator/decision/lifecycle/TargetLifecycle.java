@@ -287,7 +287,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes a snapshot's segment records, and adds their bytes to the region's traffic counter. Doing so here writes that counter once per disk, instead of once per segment.
+   * Removes a snapshot's segment records, and adds their bytes to the region's traffic counter.
+   * Doing so here writes that counter once per disk, instead of once per segment.
    */
   private void removeSegments(SnapshotId snapshotId) {
     long received = state().segments().uncountedTraffic(snapshotId);

@@ -36,7 +36,8 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
   public record MissingRight(FailureCode code, String reason) {}
 
   /**
-   * Fails the targets that have lost access to an image or key that they need, and cancels the verifications of disabled accounts.
+   * Fails the targets that have lost access to an image or key that they need, and cancels the
+   * verifications of disabled accounts.
    *
    * @param weakened the previous values of the images, shares, keys and accounts that have lost a
    *     right
@@ -55,7 +56,10 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
     }
   }
 
-  /** Checks the targets that use this encryption key, and fails those that have lost a right, for example because the key was disabled. Returns how many it failed. */
+  /**
+   * Checks the targets that use this encryption key, and fails those that have lost a right, for
+   * example because the key was disabled. Returns how many it failed.
+   */
   public int failUnauthorized(TargetLifecycle lifecycle, KeyReference key) {
     return failUnauthorized(lifecycle, state.references().targetsOf(key));
   }
@@ -90,7 +94,10 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
     return isDisabled(account) ? references.targetsOf(account) : Stream.empty();
   }
 
-  /** Returns the first reason why the target must stop, such as a removed region, a disabled account or an unusable key. Returns empty if the target may continue. */
+  /**
+   * Returns the first reason why the target must stop, such as a removed region, a disabled account
+   * or an unusable key. Returns empty if the target may continue.
+   */
   public Optional<MissingRight> missingRight(TargetCopy target) {
     CopyJob job = state.job(target.jobId()).orElseThrow();
     if (!state.regions().contains(target.region())) {

@@ -172,7 +172,9 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Preserves a version's creation time, which is normally that of its oldest image. Stores {@code time} (or an earlier stored time) in the version's record only if all its images are younger, as after the oldest one was deleted.
+   * Preserves a version's creation time, which is normally that of its oldest image. Stores {@code
+   * time} (or an earlier stored time) in the version's record only if all its images are younger,
+   * as after the oldest one was deleted.
    */
   public void keepCreationTime(VersionId id, Instant time) {
     Version version = Version.of(state(), id);
@@ -237,7 +239,9 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * If the version is released, advances the timestamp {@link ImageNameRecord#decided}. Hosts reject older timestamps, so a site cannot replay an earlier release. The first release of version 1 has no predecessor to replay, and is skipped to save a journal record.
+   * If the version is released, advances the timestamp {@link ImageNameRecord#decided}. Hosts
+   * reject older timestamps, so a site cannot replay an earlier release. The first release of
+   * version 1 has no predecessor to replay, and is skipped to save a journal record.
    */
   private void countRelease(VersionId id) {
     if (Version.of(state(), id).has(Status.RELEASED)

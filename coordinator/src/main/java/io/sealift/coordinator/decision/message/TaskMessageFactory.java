@@ -31,8 +31,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns a task of the journal into the message that agents receive, adding details from the cluster state and the tickets that the task needs.
- * @param entries signs the catalogue entries that agents write into manifests */
+/**
+ * Turns a task of the journal into the message that agents receive, adding details from the cluster
+ * state and the tickets that the task needs.
+ *
+ * @param entries signs the catalogue entries that agents write into manifests
+ */
 public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, TextSigner entries) {
   /** Returns the message of a task, or empty if its target no longer exists. */
   public Optional<TaskMessage> of(AgentTask task) {

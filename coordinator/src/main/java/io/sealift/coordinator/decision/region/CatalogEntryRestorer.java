@@ -148,7 +148,8 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Adds the snapshot to the image that its catalogue entry describes. It stays without an image if that is impossible, as when the image belongs to another account or region.
+   * Adds the snapshot to the image that its catalogue entry describes. It stays without an image if
+   * that is impossible, as when the image belongs to another account or region.
    */
   private void place(Snapshot snapshot, CatalogEntry entry, CatalogEntry.ImageDetails described) {
     int position = described.snapshots().indexOf(snapshot.snapshotId());
@@ -194,7 +195,8 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Fails the image's unfinished target if it stems from a restored backup: a retry or repair has since given the image other disks. Returns false if an ordinary target still runs.
+   * Fails the image's unfinished target if it stems from a restored backup: a retry or repair has
+   * since given the image other disks. Returns false if an ordinary target still runs.
    */
   private boolean endsOpenTarget(ImageId id) {
     Optional<TargetCopy> open =

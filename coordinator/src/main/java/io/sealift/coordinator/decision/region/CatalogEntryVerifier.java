@@ -33,7 +33,8 @@ final class CatalogEntryVerifier implements Decider {
   private static final int MAX_UNSIGNED_NUMBER = 100_000_000;
 
   /**
-   * How far in the future the creation times in an unsigned catalogue entry may lie. The limit is generous, because the coordinator that wrote them might have had a wrong clock.
+   * How far in the future the creation times in an unsigned catalogue entry may lie. The limit is
+   * generous, because the coordinator that wrote them might have had a wrong clock.
    */
   private static final Duration MAX_AHEAD = Duration.ofDays(3_650);
 
@@ -86,7 +87,10 @@ final class CatalogEntryVerifier implements Decider {
         .after("some entries are not signed: they are forged, or secrets.key was replaced");
   }
 
-  /** Returns empty if a coordinator has signed the catalogue entry, or an administrator has adopted it. Otherwise returns why it is refused, as text for the rebuild's report. */
+  /**
+   * Returns empty if a coordinator has signed the catalogue entry, or an administrator has adopted
+   * it. Otherwise returns why it is refused, as text for the rebuild's report.
+   */
   Optional<String> accept(SerializedCatalogEntry text, CatalogEntry entry) {
     if (CatalogEntry.isSigned(text, context.signatures(), region)) {
       return Optional.empty();

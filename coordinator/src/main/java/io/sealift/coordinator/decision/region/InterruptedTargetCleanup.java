@@ -20,7 +20,8 @@ import java.util.Optional;
  */
 record InterruptedTargetCleanup(DecisionContext context) implements Decider {
   /**
-   * Fails the target. If some of its disks have a manifest, they stay available, and the others are marked as lost.
+   * Fails the target. If some of its disks have a manifest, they stay available, and the others are
+   * marked as lost.
    *
    * @param missing a disk that is missing or unreadable in the store, even if the journal knows its
    *     manifest

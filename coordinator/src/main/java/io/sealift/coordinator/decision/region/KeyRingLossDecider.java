@@ -31,9 +31,10 @@ import java.util.stream.Stream;
  */
 public record KeyRingLossDecider(DecisionContext context) implements Decider {
   /**
-   * Declares the region's missing key ring, or the keys that its outdated ring lacks, lost for good. Returns the id of the operation that lists the lost keys and images.
- * @param effect {@code TELL} for a dry run
+   * Declares the region's missing key ring, or the keys that its outdated ring lacks, lost for
+   * good. Returns the id of the operation that lists the lost keys and images.
    *
+   * @param effect {@code TELL} for a dry run
    * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the
    *     key ring is neither missing nor outdated
    */

@@ -65,7 +65,9 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
   }
 
   /**
-   * Applies one entry of a site's signed revocation list. A "revoked" entry revokes its access key, share or build. Any other entry undoes the revocation that an older list has caused, which {@code earlier} describes. Returns what the lists have now revoked for this entry, if anything.
+   * Applies one entry of a site's signed revocation list. A "revoked" entry revokes its access key,
+   * share or build. Any other entry undoes the revocation that an older list has caused, which
+   * {@code earlier} describes. Returns what the lists have now revoked for this entry, if anything.
    */
   private Optional<Revocations.Recovery> apply(
       Optional<ImageNameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
@@ -122,7 +124,9 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
   }
 
   /**
-   * Withdraws again a build that a site's signed list shows as withdrawn. Versions are matched by build, because their numbers might have been reused since. Returns the version as {@code name:number}, or empty if the build was withdrawn already.
+   * Withdraws again a build that a site's signed list shows as withdrawn. Versions are matched by
+   * build, because their numbers might have been reused since. Returns the version as {@code
+   * name:number}, or empty if the build was withdrawn already.
    */
   private Optional<String> withdraw(ImageNameId name, ImageNameRecord.WithdrawnBuild proved) {
     ImageNameRecord record = ImageNameRecord.of(state(), name);

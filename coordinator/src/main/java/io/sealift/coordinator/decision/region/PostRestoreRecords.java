@@ -37,13 +37,19 @@ import java.util.function.Consumer;
 public final class PostRestoreRecords {
   private static final String ADMINISTRATOR = Account.KIND + Account.FIRST_ADMINISTRATOR;
 
-  /** The backup's records of earlier restores and of the first administrator. They tell when the backed-up journal began, so that this restore can be dated later. */
+  /**
+   * The backup's records of earlier restores and of the first administrator. They tell when the
+   * backed-up journal began, so that this restore can be dated later.
+   */
   private final ClusterState beginnings = new ClusterState();
 
   private final Map<String, Entity> affected = new TreeMap<>();
   private int highestVersion;
 
-  /** Must be called for each journal record of the backup, in order, before {@link #records}. An empty entity is a tombstone. */
+  /**
+   * Must be called for each journal record of the backup, in order, before {@link #records}. An
+   * empty entity is a tombstone.
+   */
   public void read(String key, Optional<Entity> entity) {
     if (entity.orElse(null) instanceof Image image) {
       highestVersion = Math.max(highestVersion, image.version().number());
@@ -93,8 +99,8 @@ public final class PostRestoreRecords {
   /**
    * Returns the records that mark the restore and suspend all rights. Unlike {@link #records}, it
    * adds no administrator key, so that no access key works.
- *
- * @param loss describes the detected loss of journal records; empty if a backup was restored
+   *
+   * @param loss describes the detected loss of journal records; empty if a backup was restored
    */
   Map<String, Optional<Entity>> suspension(Instant now, Optional<String> loss) {
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();

@@ -57,7 +57,9 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
   }
 
   /**
-   * Records the first store of a region. Returns false instead if the store has another cluster's id and the journal has snapshots. A journal without snapshots might have been lost and created anew, so then this cluster takes over the store's cluster id.
+   * Records the first store of a region. Returns false instead if the store has another cluster's
+   * id and the journal has snapshots. A journal without snapshots might have been lost and created
+   * anew, so then this cluster takes over the store's cluster id.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
     Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
@@ -96,8 +98,11 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
     return operation;
   }
 
-  /** Marks all images of the region as lost, and returns the id of the operation that lists them.
- * @param result continues "region NAME" in the operation's summary, as in "gave up its store" */
+  /**
+   * Marks all images of the region as lost, and returns the id of the operation that lists them.
+   *
+   * @param result continues "region NAME" in the operation's summary, as in "gave up its store"
+   */
   String giveUp(AccountId account, RegionId region, String result) {
     DataLossRecorder loss = new DataLossRecorder(context);
     DataLossRecorder.LostImages losses =

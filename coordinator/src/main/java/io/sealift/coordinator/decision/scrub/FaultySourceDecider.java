@@ -61,7 +61,8 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Marks the task's source snapshots as faulty, and switches the target to the best other source. Returns false if there is none.
+   * Marks the task's source snapshots as faulty, and switches the target to the best other source.
+   * Returns false if there is none.
    */
   public boolean reportAndFailOver(TargetCopy target, AgentTask task) {
     sources(target, task).forEach(source -> record(source, target.reporter()));

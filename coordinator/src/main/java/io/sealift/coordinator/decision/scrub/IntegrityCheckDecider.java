@@ -40,7 +40,10 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   private static final String DAMAGED =
       "the image is damaged (%s); Sealift repairs it if another region has a healthy copy";
 
-  /** Whether integrity checks and repairs may run in the region: it must be usable, and must not await its comparison after a restore. */
+  /**
+   * Whether integrity checks and repairs may run in the region: it must be usable, and must not
+   * await its comparison after a restore.
+   */
   public static boolean mayRun(ClusterState state, RegionId region) {
     return !Restore.awaitsComparison(state, region)
         && UnusableReason.ofRegion(state, region).isEmpty();

@@ -96,7 +96,9 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether the next scrub pass should start, normally because {@code due} has passed. If a wrong clock has put {@code due} too far ahead, the pass starts unless one ran within the last interval.
+   * Whether the next scrub pass should start, normally because {@code due} has passed. If a wrong
+   * clock has put {@code due} too far ahead, the pass starts unless one ran within the last
+   * interval.
    */
   private boolean isDue(Scrub scrub, Instant due) {
     Instant recent = now().minusSeconds(scrub.everySeconds());

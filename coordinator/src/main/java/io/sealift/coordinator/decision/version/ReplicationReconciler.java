@@ -95,7 +95,9 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Updates the journal's record of how long a region has been absent, as soon as that exceeds the rule's maximum wait. A release can then go ahead without the region at once, instead of minutes later at the next periodic update.
+   * Updates the journal's record of how long a region has been absent, as soon as that exceeds the
+   * rule's maximum wait. A release can then go ahead without the region at once, instead of minutes
+   * later at the next periodic update.
    */
   private void noteLongAbsences(ReplicationRule rule) {
     AwaitedRegions.of(state(), rule).stream()
@@ -182,7 +184,9 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Whether a rule's copy should be cancelled and replaced: either it is blocked and another source exists, or another version is next and the copy's region or source is absent. Always false if the copy is paused or has stored data, so no work is lost.
+   * Whether a rule's copy should be cancelled and replaced: either it is blocked and another source
+   * exists, or another version is next and the copy's region or source is absent. Always false if
+   * the copy is paused or has stored data, so no work is lost.
    */
   private boolean isStuck(
       ReplicationPlanner copies, Image image, TargetCopy target, Optional<VersionId> next) {

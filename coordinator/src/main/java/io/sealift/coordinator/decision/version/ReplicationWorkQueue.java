@@ -36,7 +36,8 @@ public final class ReplicationWorkQueue {
   /**
    * Sets when the name's replication rule is applied next, replacing any earlier schedule.
    *
-   * @param time by the {@link EngineClock}; if empty, the rule is applied only after the next change to the name's records
+   * @param time by the {@link EngineClock}; if empty, the rule is applied only after the next
+   *     change to the name's records
    */
   public void scheduleAt(ImageNameId nameId, Optional<Instant> time) {
     Optional.ofNullable(waiting.remove(nameId)).ifPresent(byTime::remove);

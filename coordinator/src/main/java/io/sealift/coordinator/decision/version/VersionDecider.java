@@ -148,7 +148,10 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return id.nameId().name();
   }
 
-  /** Resolves a reference by number ({@code web:7}) or digest to a version of this account that was withdrawn and has no images left. Returns empty for any other version. */
+  /**
+   * Resolves a reference by number ({@code web:7}) or digest to a version of this account that was
+   * withdrawn and has no images left. Returns empty for any other version.
+   */
   private Optional<VersionId> deletedWithdrawn(ImageName name) {
     ImageNameId id = new ImageNameId(account, name.name());
     return ImageNameRecord.of(state(), id).withdrawn().stream()
@@ -202,7 +205,9 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Withdraws a digest that no existing version has, as is needed when a restore has lost both a version and its withdrawal. Uses up the next version number as a deleted, withdrawn version. Withdrawals apply to builds, so the digest is paired with all boot facts used under this name.
+   * Withdraws a digest that no existing version has, as is needed when a restore has lost both a
+   * version and its withdrawal. Uses up the next version number as a deleted, withdrawn version.
+   * Withdrawals apply to builds, so the digest is paired with all boot facts used under this name.
    */
   private VersionId withdrawUnknown(ImageVersions named, ImageDigest digest) {
     VersionId id = VersionNumbering.next(state(), named.id());

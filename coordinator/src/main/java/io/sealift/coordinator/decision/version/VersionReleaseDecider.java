@@ -288,7 +288,9 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
   }
 
   /**
-   * Must be called before a released version is withdrawn or deleted. If it is {@code latest} under a replication rule, steps back to an earlier release. Otherwise {@code latest} could fall to a version that required regions lack.
+   * Must be called before a released version is withdrawn or deleted. If it is {@code latest} under
+   * a replication rule, steps back to an earlier release. Otherwise {@code latest} could fall to a
+   * version that required regions lack.
    */
   void leave(Version version, boolean force) {
     if (named.rule().isPresent() && version.number() == latest() && !earlier(version).isEmpty()) {

@@ -40,7 +40,8 @@ import java.util.regex.Pattern;
  * snapshot and its image can be recovered without the journal. A coordinator signs the entry,
  * because the region could otherwise alter it. docs/reference/formats.md lists the fields.
  *
- * @param profile the snapshot's own attributes; present only if it was copied or taken without an image
+ * @param profile the snapshot's own attributes; present only if it was copied or taken without an
+ *     image
  * @param image the image that the snapshot is a disk of, if any
  */
 public record CatalogEntry(
@@ -101,7 +102,10 @@ public record CatalogEntry(
     }
   }
 
-  /** Identifies one disk of the image, so that a repair can fetch the disk from another copy if its snapshot is lost. All such copies descend from the imported snapshot {@code origin}. */
+  /**
+   * Identifies one disk of the image, so that a repair can fetch the disk from another copy if its
+   * snapshot is lost. All such copies descend from the imported snapshot {@code origin}.
+   */
   public record Disk(
       SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {}
 

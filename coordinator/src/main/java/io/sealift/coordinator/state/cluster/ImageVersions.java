@@ -88,7 +88,8 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Returns the region that the version came from: the one into which its oldest image was imported or, if that image is a copy, the one from which it was copied.
+   * Returns the region that the version came from: the one into which its oldest image was imported
+   * or, if that image is a copy, the one from which it was copied.
    */
   public RegionId originRegion(VersionId version) {
     Image oldest =
@@ -172,7 +173,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * Whether the replication rule should replace a lost image of this version, even in a region that
    * the rule does not cover.
    *
-   * <p>True if the region's image of the version is lost, or the rule has already started a job to replace it. If the journal has no such image, true if the region has lost an older version that was imported there. That happens after a restore: the region probably had this version too, but the backup is too old to list it.
+   * <p>True if the region's image of the version is lost, or the rule has already started a job to
+   * replace it. If the journal has no such image, true if the region has lost an older version that
+   * was imported there. That happens after a restore: the region probably had this version too, but
+   * the backup is too old to list it.
    */
   public boolean isRefilled(VersionId version, RegionId region) {
     return in(version, region)
@@ -341,7 +345,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Whether a version has the signature that the rule requires. A rule without publisher keys accepts every version, except one already marked {@code UNSIGNED}. That mark shows that signatures were once required, and a restore or rebuild might have lost the rule's keys.
+   * Whether a version has the signature that the rule requires. A rule without publisher keys
+   * accepts every version, except one already marked {@code UNSIGNED}. That mark shows that
+   * signatures were once required, and a restore or rebuild might have lost the rule's keys.
    */
   public boolean isAcceptedBy(ReplicationRule rule, Version version) {
     return rule.trust().isEmpty()

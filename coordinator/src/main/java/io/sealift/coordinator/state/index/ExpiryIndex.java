@@ -106,7 +106,10 @@ public final class ExpiryIndex {
     return new TimestampedId<>(request.at(), request.key());
   }
 
-  /** Returns the journal keys of the command results ({@link CommandOutcome}) that are older than this time. */
+  /**
+   * Returns the journal keys of the command results ({@link CommandOutcome}) that are older than
+   * this time.
+   */
   public Stream<String> outcomesBefore(Instant time) {
     return before(outcomes, time);
   }

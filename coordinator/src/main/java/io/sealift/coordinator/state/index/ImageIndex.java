@@ -58,7 +58,8 @@ public final class ImageIndex {
   private record BucketKey(AccountId viewer, Relation relation, ImageStatus status) {}
 
   /**
-   * The statuses of images with complete, undamaged data. While the region's store or key ring is missing, such images show the status of that outage instead.
+   * The statuses of images with complete, undamaged data. While the region's store or key ring is
+   * missing, such images show the status of that outage instead.
    */
   private static final Set<ImageStatus> INTACT =
       EnumSet.of(
@@ -160,7 +161,11 @@ public final class ImageIndex {
     }
   }
 
-  /** Returns an encryption key's state, its missing versions, and whether it is destroyed. If this list changes, the key's images can change their status. An unknown key (null) counts as enabled. */
+  /**
+   * Returns an encryption key's state, its missing versions, and whether it is destroyed. If this
+   * list changes, the key's images can change their status. An unknown key (null) counts as
+   * enabled.
+   */
   private static List<Object> effect(@Nullable RegionKey key) {
     return key == null
         ? List.of(KeyState.ENABLED, List.of(), false)

@@ -125,7 +125,10 @@ public final class ImageNameIndex {
     return taken;
   }
 
-  /** Returns the existing images of the shared name or version in all regions, or the single shared image. */
+  /**
+   * Returns the existing images of the shared name or version in all regions, or the single shared
+   * image.
+   */
   public Stream<ImageId> coveredBy(Share.Subject subject) {
     if (subject.nameId().isEmpty()) {
       return subject.imageId().stream();

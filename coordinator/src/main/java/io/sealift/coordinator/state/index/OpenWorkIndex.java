@@ -291,7 +291,10 @@ public final class OpenWorkIndex {
     return dispatchedSegments.getOrDefault(region, 0);
   }
 
-  /** Whether the region's agents have an unfinished task of this scrub, the periodic check for damage. */
+  /**
+   * Whether the region's agents have an unfinished task of this scrub, the periodic check for
+   * damage.
+   */
   public boolean hasStep(Scrub scrub) {
     return !tasksOf(new TargetId(SnapshotVerificationRange.SCRUB, scrub.region())).isEmpty();
   }

@@ -235,7 +235,8 @@ public final class SegmentQueue {
   }
 
   /**
-   * Returns the target in the region that should get the next task to copy a segment. Empty if no target within the limits has a segment that still needs a task.
+   * Returns the target in the region that should get the next task to copy a segment. Empty if no
+   * target within the limits has a segment that still needs a task.
    *
    * @param mostLimited how many tasks the targets with a rate limit may have together
    * @param besideSlots how many tasks beyond {@code mostLimited} are allowed for rate-limited
@@ -276,7 +277,8 @@ public final class SegmentQueue {
    * rate limit do not count towards {@link RegionRateLimit#segmentsAtOnce}, because they may use
    * little bandwidth.
    *
-   * @param places the most segment tasks that a region with a bandwidth limit may have, so that slow transfers do not occupy all slots of its agents
+   * @param places the most segment tasks that a region with a bandwidth limit may have, so that
+   *     slow transfers do not occupy all slots of its agents
    */
   public boolean hasRoom(RegionRateLimit limit, int places) {
     int published = workIndex.dispatchedSegments(limit.region());

@@ -41,7 +41,10 @@ public final class ShareIndex {
     }
   }
 
-  /** Returns the shares of exactly this name, version or image, ordered by the receiving account. For {@code web:7}, shares of all of {@code web} are not included. */
+  /**
+   * Returns the shares of exactly this name, version or image, ordered by the receiving account.
+   * For {@code web:7}, shares of all of {@code web} are not included.
+   */
   public List<Share> naming(Subject subject) {
     return List.copyOf(shares.getOrDefault(subject, List.of()));
   }

@@ -38,7 +38,10 @@ public final class SnapshotIndex {
    */
   private final Map<SnapshotId, Set<SnapshotId>> ofDisks = new HashMap<>();
 
-  /** The snapshots of images that were copied within one region. {@link #takenOf} needs them to tell such copies from the results of {@code CreateSnapshot}. */
+  /**
+   * The snapshots of images that were copied within one region. {@link #takenOf} needs them to tell
+   * such copies from the results of {@code CreateSnapshot}.
+   */
   private final Set<SnapshotId> ofCopiedImages = new HashSet<>();
 
   SnapshotIndex(EntityLookup state) {

@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a region's available snapshots that equal a disk (same digest) or resemble it (their sketches share a sampled value). Results are capped, so search time does not grow with the number of snapshots.
+ * Finds a region's available snapshots that equal a disk (same digest) or resemble it (their
+ * sketches share a sampled value). Results are capped, so search time does not grow with the number
+ * of snapshots.
  */
 public final class SnapshotSimilarityIndex {
   /**

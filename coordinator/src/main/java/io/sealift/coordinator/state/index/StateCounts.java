@@ -74,7 +74,10 @@ public final class StateCounts {
     return Collections.unmodifiableMap(jobs);
   }
 
-  /** Returns how many targets each region has in each state. The inner key is the state's class, such as {@code TargetState.Paused}. */
+  /**
+   * Returns how many targets each region has in each state. The inner key is the state's class,
+   * such as {@code TargetState.Paused}.
+   */
   public Map<RegionId, Map<Class<?>, Long>> targets() {
     return Collections.unmodifiableMap(targets);
   }

@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** An id with a timestamp, ordered by time and then by id. A sorted set of these serves as a queue of deadlines, with the earliest first. */
+/**
+ * An id with a timestamp, ordered by time and then by id. A sorted set of these serves as a queue
+ * of deadlines, with the earliest first.
+ */
 public record TimestampedId<K extends Comparable<? super K>>(Instant at, K id)
     implements Comparable<TimestampedId<K>> {
   /** Returns the leading entries of a sorted queue that have a timestamp before {@code time}. */

@@ -104,7 +104,8 @@ public final class VaultProtectionIndex {
   }
 
   /**
-   * Counts the snapshots of {@code owners} that the region's key ring can decrypt without Vault. Snapshots that belong to no image count too.
+   * Counts the snapshots of {@code owners} that the region's key ring can decrypt without Vault.
+   * Snapshots that belong to no image count too.
    */
   public long unprotectedSnapshots(RegionId region, Predicate<AccountId> owners) {
     return sum(snapshots.getOrDefault(region, Map.of()), owners);

@@ -77,7 +77,10 @@ public final class VerificationQueue {
     return queued.containsKey(id);
   }
 
-  /** Returns the region's verifications for which agents currently have a task, as opposed to those that wait. */
+  /**
+   * Returns the region's verifications for which agents currently have a task, as opposed to those
+   * that wait.
+   */
   public Set<TargetId> working(RegionId region) {
     return SetMultimaps.of(working, region);
   }

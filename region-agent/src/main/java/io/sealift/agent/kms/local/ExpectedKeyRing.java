@@ -141,7 +141,10 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
     return changed;
   }
 
-  /** Returns the ring with a fresh version added to each key whose newest version the journal has declared lost. Lost versions stay as placeholders without key material, so that their numbers are not reused.
+  /**
+   * Returns the ring with a fresh version added to each key whose newest version the journal has
+   * declared lost. Lost versions stay as placeholders without key material, so that their numbers
+   * are not reused.
    */
   KeyRing withSuccessors(KeyRing ring, Instant now, Supplier<byte[]> newMaterial) {
     KeyRing changed = ring;

@@ -116,7 +116,10 @@ public final class KeyDirectiveTracker {
                         .findFirst());
   }
 
-  /** Returns the newest directive that says which key ring the coordinators have accepted for this region. */
+  /**
+   * Returns the newest directive that says which key ring the coordinators have accepted for this
+   * region.
+   */
   public synchronized KeyRingAccepted ring() {
     return ring;
   }

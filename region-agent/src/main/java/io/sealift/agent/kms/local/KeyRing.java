@@ -24,7 +24,9 @@ import java.util.stream.Stream;
  *     missing
  */
 record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> destroyed) {
-  /** The maximum length of all key descriptions together. It helps to keep the key ring's file below the 128 MiB that agents read.
+  /**
+   * The maximum length of all key descriptions together. It helps to keep the key ring's file below
+   * the 128 MiB that agents read.
    */
   static final int MAX_CHARACTERS = 2 << 20;
 
@@ -98,7 +100,10 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
             .findFirst();
   }
 
-  /** Returns the signer of the ring's backups. Its signing key is derived from the first version of the region's default key, which never leaves the ring. All agents of the region share that key, and so have the same signer.
+  /**
+   * Returns the signer of the ring's backups. Its signing key is derived from the first version of
+   * the region's default key, which never leaves the ring. All agents of the region share that key,
+   * and so have the same signer.
    */
   BackupSigner backupSigner() {
     return BackupSigner.derived(

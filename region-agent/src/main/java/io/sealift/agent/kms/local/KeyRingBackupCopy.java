@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A point-in-time copy of a key ring's encrypted file and passwords, for making or restoring a backup. It exposes no decrypted key. Immutable. */
+/**
+ * A point-in-time copy of a key ring's encrypted file and passwords, for making or restoring a
+ * backup. It exposes no decrypted key. Immutable.
+ */
 public final class KeyRingBackupCopy {
   private static final String RING = KeyRingStorage.RING;
   private static final String PASSWORD = "password";
@@ -160,7 +163,10 @@ public final class KeyRingBackupCopy {
     return ring.keys().stream().map(entry -> entry.key().describe(ring.region())).toList();
   }
 
-  /** Merges this backup into the key ring at {@code place}: adds the keys and versions that are missing there, and removes none. If no password decrypts the existing ring, its file is set aside under another name. Safe to call while agents are running.
+  /**
+   * Merges this backup into the key ring at {@code place}: adds the keys and versions that are
+   * missing there, and removes none. If no password decrypts the existing ring, its file is set
+   * aside under another name. Safe to call while agents are running.
    *
    * @throws IOException if the location is unavailable, or Vault does not open the ring there and
    *     the backup was made without Vault

@@ -51,7 +51,9 @@ final class KeyRingFileCodec {
     return newest != null && newest.usesPassword(password);
   }
 
-  /** Prepares the cipher that {@link #seal} uses for this generated password. It skips the slow key stretching, which only passwords that can be guessed need.
+  /**
+   * Prepares the cipher that {@link #seal} uses for this generated password. It skips the slow key
+   * stretching, which only passwords that can be guessed need.
    */
   void prepareFor(RandomPassword password) {
     newest = PasswordCipher.withNewSalt(password, random);

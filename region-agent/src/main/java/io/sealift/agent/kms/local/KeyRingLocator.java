@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * with conditional writes, and else in its directory. Safe for use by many threads.
  */
 public final class KeyRingLocator {
-  /** Supplies the bucket storage in which a region's agents can share their key ring. The result is empty if the store is a directory, or its S3 server lacks conditional writes.
+  /**
+   * Supplies the bucket storage in which a region's agents can share their key ring. The result is
+   * empty if the store is a directory, or its S3 server lacks conditional writes.
    */
   @FunctionalInterface
   public interface SharedFilesSupplier {
@@ -36,7 +38,10 @@ public final class KeyRingLocator {
   private final InstantSource clock;
   private volatile @Nullable KeyRingStorage files;
 
-  /** Creates the locator without accessing the directory, the bucket or Vault. The clock must be monotonic. */
+  /**
+   * Creates the locator without accessing the directory, the bucket or Vault. The clock must be
+   * monotonic.
+   */
   public KeyRingLocator(
       KeyRingSettings settings,
       SharedFilesSupplier store,
@@ -132,7 +137,10 @@ public final class KeyRingLocator {
     return whyNotShared(bucket.isPresent(), hasVault).isEmpty() ? bucket.orElseThrow() : directory;
   }
 
-  /** Returns a locator that ignores the bucket and uses only the local directory, to read a key ring that has not been migrated to the bucket yet. */
+  /**
+   * Returns a locator that ignores the bucket and uses only the local directory, to read a key ring
+   * that has not been migrated to the bucket yet.
+   */
   KeyRingLocator local() {
     return new KeyRingLocator(Optional::empty, directory, passwords, outer, clock);
   }

@@ -60,7 +60,10 @@ final class KeyRingPasswords {
         : Stream.concat(supplied().stream(), ofFile().stream()).toList();
   }
 
-  /** Returns the key ring's passwords from the configured command or systemd credential, and from the password file. Meant for a backup or restore, so it tolerates a file that is missing, damaged or readable by other users.
+  /**
+   * Returns the key ring's passwords from the configured command or systemd credential, and from
+   * the password file. Meant for a backup or restore, so it tolerates a file that is missing,
+   * damaged or readable by other users.
    */
   synchronized List<String> found() throws IOException {
     List<String> found = new ArrayList<>(supplied());

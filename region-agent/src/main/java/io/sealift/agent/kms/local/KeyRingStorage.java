@@ -5,7 +5,9 @@ import io.sealift.agent.store.ConditionalFileStorage.Content;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Reads and writes the files of a key ring, in a directory or in a bucket. Methods throw {@link KmsException} during an outage of the bucket. Safe for use by many threads.
+/**
+ * Reads and writes the files of a key ring, in a directory or in a bucket. Methods throw {@link
+ * KmsException} during an outage of the bucket. Safe for use by many threads.
  */
 interface KeyRingStorage {
   String RING = "keys.sealed";

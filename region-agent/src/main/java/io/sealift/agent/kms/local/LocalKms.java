@@ -40,7 +40,9 @@ public final class LocalKms implements Kms {
   private final SecureRandom random;
   private final Map<TaskId, LocalKey> unsaved = new ConcurrentHashMap<>();
 
-  /** Creates a key service that uses the keys in {@code keyRing}. Its calls fail while the stored ring is missing, or is not the one accepted for the region.
+  /**
+   * Creates a key service that uses the keys in {@code keyRing}. Its calls fail while the stored
+   * ring is missing, or is not the one accepted for the region.
    */
   public LocalKms(RegionKeyRing keyRing, InstantSource clock, SecureRandom random) {
     this.region = keyRing.region();

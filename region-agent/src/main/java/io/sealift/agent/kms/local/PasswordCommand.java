@@ -16,7 +16,9 @@ final class PasswordCommand {
 
   private PasswordCommand() {}
 
-  /** Returns the content of a systemd credential. Outside a service, for example in {@code sudo sealift backup}, it is read from {@code /etc/credstore} or {@code /etc/credstore.encrypted}.
+  /**
+   * Returns the content of a systemd credential. Outside a service, for example in {@code sudo
+   * sealift backup}, it is read from {@code /etc/credstore} or {@code /etc/credstore.encrypted}.
    *
    * @param directory the value of {@code CREDENTIALS_DIRECTORY}
    */
@@ -46,7 +48,7 @@ final class PasswordCommand {
    */
   static byte[] output(String name, String... command) throws IOException {
     // A password manager may need secret environment variables, so hide only Sealift's own.
-// After a switch from root to the service user, hide all: that user can read /proc.
+    // After a switch from root to the service user, hide all: that user can read /proc.
     Process process =
         Subprocesses.builder(
                 List.of(command),

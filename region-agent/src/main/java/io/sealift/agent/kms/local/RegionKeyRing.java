@@ -90,7 +90,9 @@ public final class RegionKeyRing {
     stored.moveIn(region(), known.ring().ringId());
   }
 
-  /** Returns why the external master key (Vault) cannot decrypt the key ring. Empty if it can, or if the region has none. A working key is tested at most once a minute.
+  /**
+   * Returns why the external master key (Vault) cannot decrypt the key ring. Empty if it can, or if
+   * the region has none. A working key is tested at most once a minute.
    */
   public Optional<String> outerProblem() {
     return stored.outerProblem();
@@ -138,7 +140,10 @@ public final class RegionKeyRing {
     return stored.recent().backupSigner().publicKey();
   }
 
-  /** Returns a copy of the key ring to back up. Empty if the ring is not the one that the journal names, or lacks known key versions. A backup of such a ring could displace an earlier backup that still has those keys.
+  /**
+   * Returns a copy of the key ring to back up. Empty if the ring is not the one that the journal
+   * names, or lacks known key versions. A backup of such a ring could displace an earlier backup
+   * that still has those keys.
    *
    * @throws KmsException if there is no ring, or no password opens it
    */
@@ -253,7 +258,9 @@ public final class RegionKeyRing {
     }
   }
 
-  /** Throws if the latest directive about this key can be read only by a newer Sealift release. That directive might disable the key, so the key must not be used.
+  /**
+   * Throws if the latest directive about this key can be read only by a newer Sealift release. That
+   * directive might disable the key, so the key must not be used.
    */
   void requireUnderstood(KeyId keyId) throws KmsException {
     refuseIf(known.needsUpgrade(keyId));
@@ -283,7 +290,7 @@ public final class RegionKeyRing {
     }
     if (known.needsUpgrade(found).isPresent()) {
       // A key directive needs a newer Sealift. It may cancel a deletion or name key versions that
-// this ring lacks, so neither destroy nor rotate keys.
+      // this ring lacks, so neither destroy nor rotate keys.
       return expected.withStates(found);
     }
     KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());

@@ -31,7 +31,9 @@ record RestoredKeyVersions(Map<String, Integer> versions) {
     files.write(NAME, files.read(NAME), StrictJson.bytes(new RestoredKeyVersions(versions)));
   }
 
-  /** Reads {@code restored.json}. A missing or damaged file counts as empty, because it must not keep the site from using its keys.
+  /**
+   * Reads {@code restored.json}. A missing or damaged file counts as empty, because it must not
+   * keep the site from using its keys.
    */
   static RestoredKeyVersions read(KeyRingStorage files) throws KmsException {
     try {

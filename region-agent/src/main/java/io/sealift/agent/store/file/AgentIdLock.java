@@ -41,7 +41,8 @@ public final class AgentIdLock implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Locks the agent id in the store directory {@code root}, until the result is closed.
+  /**
+   * Locks the agent id in the store directory {@code root}, until the result is closed.
    *
    * @throws StoreException with {@code STORE_FAILED} if an agent with this id is running
    */

@@ -22,11 +22,16 @@ import org.slf4j.LoggerFactory;
 final class SegmentFileWriter implements WritableSegmentFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentFileWriter.class);
 
-  /** The bytes written between two checks of the disk's free space. Each attempt can therefore use up this much of the space that the store should leave free.
+  /**
+   * The bytes written between two checks of the disk's free space. Each attempt can therefore use
+   * up this much of the space that the store should leave free.
    */
   private static final long UNCHECKED_BYTES = 8 << 20;
 
-  /** The {@code .part} files that this process is writing, which {@link #deleteIfAbandoned} spares. That method may delete a file that another agent is still writing. This is safe: that agent's attempt fails and is retried.
+  /**
+   * The {@code .part} files that this process is writing, which {@link #deleteIfAbandoned} spares.
+   * That method may delete a file that another agent is still writing. This is safe: that agent's
+   * attempt fails and is retried.
    */
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -52,7 +57,10 @@ final class SegmentFileWriter implements WritableSegmentFile {
     OPEN.add(part);
   }
 
-  /** Deletes the unfinished {@code .part} file of {@code path}, unless this process is still writing it. A killed agent leaves such files. A hard link in the transfer cache keeps the bytes for the next attempt.
+  /**
+   * Deletes the unfinished {@code .part} file of {@code path}, unless this process is still writing
+   * it. A killed agent leaves such files. A hard link in the transfer cache keeps the bytes for the
+   * next attempt.
    */
   static void deleteIfAbandoned(Path path) throws IOException {
     Path part = partOf(path);

@@ -45,7 +45,10 @@ public final class BucketConfig {
           ConfigType.PATH,
           "Authority of the S3 server's certificate, in PEM. Default: those of the machine.");
 
-  /** The local disk space for buffering segments until they are uploaded to the bucket. It fits two segments of the maximum size, 2 GiB. */
+  /**
+   * The local disk space for buffering segments until they are uploaded to the bucket. It fits two
+   * segments of the maximum size, 2 GiB.
+   */
   private static final long SCRATCH_BYTES = 4L << 30;
 
   public static final List<ConfigKey<?>> KEYS =

@@ -56,7 +56,11 @@ final class BucketErrors {
     };
   }
 
-  /** Returns a message for the operator if retrying cannot fix this S3 error, as with missing credentials or an untrusted certificate. Empty for a transient error, such as throttling or a 5xx status. */
+  /**
+   * Returns a message for the operator if retrying cannot fix this S3 error, as with missing
+   * credentials or an untrusted certificate. Empty for a transient error, such as throttling or a
+   * 5xx status.
+   */
   static Optional<String> mistake(@Nullable Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof S3Exception refusal) {

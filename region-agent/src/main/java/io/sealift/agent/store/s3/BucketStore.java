@@ -91,7 +91,9 @@ final class BucketStore implements SegmentStore {
     }
   }
 
-  /** Probes the bucket, and always returns true, meaning that the agent still has its store. Missing objects prove no loss, because a restarting S3 server may not show them for a while.
+  /**
+   * Probes the bucket, and always returns true, meaning that the agent still has its store. Missing
+   * objects prove no loss, because a restarting S3 server may not show them for a while.
    */
   @Override
   public boolean checkHealth() {

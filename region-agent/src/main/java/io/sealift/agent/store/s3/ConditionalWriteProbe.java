@@ -14,7 +14,8 @@ import java.util.concurrent.Future;
 
 /**
  * Tests whether a server supports conditional writes ({@code If-Match}, {@code If-None-Match}).
- * Some servers ignore them and answer 200, and others do not check and write atomically, so that several concurrent writers can succeed.
+ * Some servers ignore them and answer 200, and others do not check and write atomically, so that
+ * several concurrent writers can succeed.
  */
 final class ConditionalWriteProbe {
   /**

@@ -12,7 +12,10 @@ import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 final class LifecycleRules {
   private LifecycleRules() {}
 
-  /** Whether this S3 lifecycle rule would expire objects under {@code prefix}. Rules that delete only noncurrent object versions do not count. */
+  /**
+   * Whether this S3 lifecycle rule would expire objects under {@code prefix}. Rules that delete
+   * only noncurrent object versions do not count.
+   */
   @SuppressWarnings("deprecation") // Older servers give the prefix without a filter.
   static boolean deletesBelow(LifecycleRule rule, String prefix) {
     LifecycleRuleFilter filter =

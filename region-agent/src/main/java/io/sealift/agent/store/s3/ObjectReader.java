@@ -54,8 +54,12 @@ final class ObjectReader implements StoredFile {
   private long end;
   private long rowStart;
 
-  /** Opens the object by requesting the range {@code first}, whose response also gives the object's length.
- * @param name what error messages call the segment */
+  /**
+   * Opens the object by requesting the range {@code first}, whose response also gives the object's
+   * length.
+   *
+   * @param name what error messages call the segment
+   */
   ObjectReader(
       BucketUrl url,
       String name,
@@ -87,7 +91,7 @@ final class ObjectReader implements StoredFile {
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
     // Identify this read by its end offset. Opening the object is tracked by start offset, so
-// each successful reopening would otherwise reset this read's failure record.
+    // each successful reopening would otherwise reset this read's failure record.
     unreadable.read(name, position + target.remaining(), () -> fill(target, position));
   }
 
@@ -108,7 +112,7 @@ final class ObjectReader implements StoredFile {
       } catch (IOException | UncheckedIOException | SdkException e) {
         abort();
         // Servers disconnect idle readers, so if the stream is from an earlier read, loop and
-// request the range again. Only the failure of a fresh stream is an error.
+        // request the range again. Only the failure of a fresh stream is an error.
         if (isNew) {
           throw BucketErrors.of("read", url, e);
         }

@@ -33,7 +33,9 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 public final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The socket read timeout. It is short enough that the AWS SDK's three tries of a request all time out before the agent aborts the task's attempt as hung.
+  /**
+   * The socket read timeout. It is short enough that the AWS SDK's three tries of a request all
+   * time out before the agent aborts the task's attempt as hung.
    */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 

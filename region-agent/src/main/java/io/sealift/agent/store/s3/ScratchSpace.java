@@ -75,7 +75,9 @@ final class ScratchSpace {
     return spareFiles;
   }
 
-  /** Creates the local file into which an attempt writes its segment. The file is in the transfer cache, and stays after closing, so that a later attempt can resume from it.
+  /**
+   * Creates the local file into which an attempt writes its segment. The file is in the transfer
+   * cache, and stays after closing, so that a later attempt can resume from it.
    */
   FileChannel newFile(SnapshotId snapshot, SegmentFileName name) throws StoreException {
     try {
@@ -89,7 +91,10 @@ final class ScratchSpace {
     }
   }
 
-  /** Opens a temporary file that is unlinked at once ({@code DELETE_ON_CLOSE} on Unix), so that a killed agent leaves nothing behind. */
+  /**
+   * Opens a temporary file that is unlinked at once ({@code DELETE_ON_CLOSE} on Unix), so that a
+   * killed agent leaves nothing behind.
+   */
   private FileChannel newFile() throws StoreException {
     try {
       return FileChannel.open(
@@ -183,7 +188,10 @@ final class ScratchSpace {
     notifyAll();
   }
 
-  /** Converts an error of the scratch disk, even a full disk, into {@code STORE_UNAVAILABLE}, so that the copy waits. {@code NO_SPACE} would mislead: another agent may have scratch space, and deleting images from the bucket frees none.
+  /**
+   * Converts an error of the scratch disk, even a full disk, into {@code STORE_UNAVAILABLE}, so
+   * that the copy waits. {@code NO_SPACE} would mislead: another agent may have scratch space, and
+   * deleting images from the bucket frees none.
    */
   static StoreException failed(IOException cause) {
     return new StoreException(

@@ -146,7 +146,9 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
     }
   }
 
-  /** Streams the scratch file to the S3 client. Each read checks the stop signal, so that a cancel ends the upload, and records progress, so that a slow upload is not taken for a hung one.
+  /**
+   * Streams the scratch file to the S3 client. Each read checks the stop signal, so that a cancel
+   * ends the upload, and records progress, so that a slow upload is not taken for a hung one.
    */
   private final class FileBytes extends InputStream {
     private long position;
