@@ -31,7 +31,10 @@ public record StoreSettingsChange(
   private static final String KEY = "AWS_ACCESS_KEY_ID";
   private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
 
-  /** A check of unsaved settings. Their credentials file may exist only during the call. */
+  /**
+   * Checks new settings before they are saved. New credentials are in a temporary file, which is
+   * deleted after the call.
+   */
   @FunctionalInterface
   public interface SettingsCheck<T, E extends Exception> {
     T run(StoreAndKeySettings settings) throws IOException, E;

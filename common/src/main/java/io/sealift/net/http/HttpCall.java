@@ -250,6 +250,7 @@ public final class HttpCall implements AutoCloseable {
     chosen.setSoTimeout(Math.toIntExact(timeout.toMillis()));
     try {
       Response head = chain.proceed(chain.request());
+      chosen.requireNewResponse();
       requireClearFraming(head);
       response = head;
       // Hide the real status from OkHttp, which repeats even a POST on 503 with "Retry-After: 0".

@@ -35,10 +35,31 @@ final class OkHttpSocketAdapter extends Socket {
     this.dialed = dialed;
   }
 
-  void startRequest() {
+  /**
+   * Must be called before each request.
+   *
+   * @throws ProtocolException if bytes have arrived since the previous response
+   */
+  void startRequest() throws IOException {
     requests++;
     hasResponse = false;
     resetFramingLimit();
+    if (mayBeStale() && hasInput()) {
+      throw new ProtocolException();
+    }
+  }
+
+  /**
+   * Must be called after OkHttp has parsed the head of a response.
+   *
+   * @throws ProtocolException if it came from surplus bytes that OkHttp had buffered with the
+   *     previous response
+   */
+  void requireNewResponse() throws ProtocolException {
+    if (!hasResponse) {
+      hasResponse = true; // The server has got the request, so it must not be sent again.
+      throw new ProtocolException();
+    }
   }
 
   /**

@@ -144,8 +144,8 @@ public final class StateFile<T> {
   }
 
   /**
-   * Writes the value atomically, and keeps the fields that a newer release has added. An unreadable
-   * or damaged file is replaced.
+   * Writes the value atomically, and keeps the fields that a newer release has added. A damaged
+   * file is replaced. So is a file that this user may not read, unless processes share it.
    *
    * @throws IOException also if the file needs a newer release; it is then unchanged
    */
@@ -156,6 +156,9 @@ public final class StateFile<T> {
     } catch (NewerReleaseException e) {
       throw codec.needsNewerRelease(path, e);
     } catch (IOException e) {
+      if (isShared && Files.exists(path) && !Files.isReadable(path)) {
+        throw e;
+      }
       json = codec.encode(value);
     }
     replace(json);

@@ -96,6 +96,14 @@ class BufferedResponseTest {
   }
 
   @Test
+  void aSurplusResponseIsNotTakenForTheNextOne() throws Exception {
+    serve(HELLO + "HTTP/1.1 200 OK|Content-Length: 5||extra", HELLO);
+    send();
+
+    assertThatThrownBy(this::send).hasMessage("the answer is malformed");
+  }
+
+  @Test
   void aStaleConnectionIsReplaced() throws Exception {
     serve(HELLO, HANG_UP);
     send();

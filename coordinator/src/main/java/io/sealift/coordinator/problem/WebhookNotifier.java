@@ -145,8 +145,8 @@ public final class WebhookNotifier {
   }
 
   /**
-   * Whether another problem may be announced. Open problems are limited in total and per problem
-   * code, so that a flood of host problems cannot crowd out the rest.
+   * Whether another problem may be announced. Announced problems are limited in total and per code,
+   * so that one kind cannot crowd out the others.
    */
   private static boolean hasRoom(List<Problem> open, Problem next) {
     return open.size() < Webhook.MOST

@@ -89,8 +89,9 @@ public final class AgentRegistryUpdater implements RecordHandler {
   }
 
   /**
-   * Marks all running agents as live again, including those to which a request has failed. An agent
-   * counts as running until a coordinator reports it as silent or gone.
+   * Restarts the heartbeat timeout of all running agents, so that they do not expire in the
+   * registry. This includes those to which a request has failed. An agent counts as running until a
+   * coordinator reports it as silent or gone.
    */
   public synchronized void refresh() {
     running.values().forEach(agent -> agents.recordRegistration(agent, steady.instant()));

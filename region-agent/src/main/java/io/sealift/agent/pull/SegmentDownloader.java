@@ -99,10 +99,7 @@ public final class SegmentDownloader implements AutoCloseable {
     this.needed = List.of();
   }
 
-  /**
-   * Returns a second downloader of the same segment, for use by another thread. The two share one
-   * byte counter.
-   */
+  /** Returns a downloader of the same segment for another thread. Both share a byte counter. */
   SegmentDownloader another(StopSignal stopAnother) {
     SegmentDownloader another =
         new SegmentDownloader(sources, context, wanted, timer, stopAnother, receivedBytes);

@@ -66,7 +66,7 @@ final class BucketKeyRingStorage implements KeyRingStorage {
     try {
       return files.replace(PREFIX + name, expected.map(Content::version), bytes);
     } catch (StoreException e) {
-      // Avoid failed(), which makes reads fail fast: the bucket may refuse only writes.
+      // Do not call failed(): it makes reads fail too, and they might still work.
       throw KmsException.unwritable(String.valueOf(e.getMessage()));
     }
   }
