@@ -261,9 +261,10 @@ class BucketRegionsIT {
     String job = client.submit(ClusterClient.copy(image, NORTH, WEST).put("transfer", "compact"));
     client.awaitSucceeded(job);
 
-    // The segment has 128 blocks. Most requests are for manifests and checks of health.
+    // The segment has 128 blocks. Most requests are for manifests and periodic health checks, so a
+    // slow machine makes more of them.
     assertThat(cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before)
-        .isLessThan(32);
+        .isLessThan(64);
     terminal.assertExportIsSame(client.imageOf(job, WEST), WEST, disk);
   }
 }
