@@ -124,9 +124,12 @@ final class ProgramSurface {
     types.put("ticket", TransferTicket.class);
     types.put("grant", SealedGrant.class);
     types.put("key-trial", KeyTestRequest.class);
+    // 0.1.0 has recorded these two under the former names of their classes.
+    types.put("host/alone", HostApi.OfflineStatus.class);
+    types.put("host/image-choice", HostApi.ImageSelector.class);
     Stream.of(HostApi.class, SegmentTransferHandshake.class)
         .flatMap(api -> Stream.of(api.getClasses()))
-        .filter(Class::isRecord)
+        .filter(body -> body.isRecord() && !types.containsValue(body))
         .forEach(body -> types.put("host/" + StrictJson.nameOf(body), body));
     Map<String, JsonShapes> ofUsers =
         Map.of("copy-request", JsonShapes.READ, "job-event", JsonShapes.WRITTEN);

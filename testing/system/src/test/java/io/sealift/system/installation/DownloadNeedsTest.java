@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DownloadNeedsTest {
   private static final String INSTALLATION =
       """
-      mkdir -p "$1/my tools" && cp ../dist/sealift "$1" && cd "$1/my tools"
+      mkdir -p "$1/my tools"; cp ../../deploy/dist/sealift "$1"; cd "$1/my tools"
       mkdir -p bin lib runtime/bin && mv ../sealift bin && cp /bin/true runtime/bin/java
       echo 'read_release() { :; }; launch() { printf "<%s>" "$0" "$@"; }' >lib/launch.sh
       need() { echo "$1" >>lib/needs; }
