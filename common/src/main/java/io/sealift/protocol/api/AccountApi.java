@@ -197,7 +197,7 @@ public final class AccountApi {
   }
 
   /**
-   * @param validitySeconds how long the bearer token is valid: 60 to 3600, by default 900
+   * @param validitySeconds 60 to 3600 seconds for which the bearer token is valid; by default 900
    */
   public record NewToken(Optional<Long> validitySeconds) {}
 

@@ -60,7 +60,7 @@ public final class ImageApi {
   public record SnapshotsJson(List<SnapshotJson> snapshots, int total) {}
 
   /**
-   * @param retentionDays how long the snapshot should be kept: 1 to 65536 days; forever by default
+   * @param retentionDays 1 to 65536 days for which the snapshot should be kept; forever by default
    */
   public record SnapshotRetention(Optional<Integer> retentionDays) {}
 

@@ -76,8 +76,8 @@ public final class JobApi {
   public record JobLimit(Optional<Long> maxBytesPerSecond, Optional<Integer> priority) {}
 
   /**
-   * @param waitMillis for long polling: if the job is running, the response is delayed until it
-   *     ends, but at most this long; 0 (the default) to 1000
+   * @param waitMillis 0 to 1000, for long polling: the response waits this long for a running job
+   *     to end; by default 0
    */
   public record JobWait(Optional<Integer> waitMillis) {
     private static final int MOST = 1_000;

@@ -32,8 +32,8 @@ public final class KeyApi {
   public record KeysJson(List<KeyJson> keys) {}
 
   /**
-   * @param rotationSeconds the interval between new versions of the key: 604800 (7 days) to
-   *     63072000 (2 years); by default, the key is not rotated
+   * @param rotationSeconds 604800 to 63072000 seconds (7 days to 2 years) between new versions of
+   *     the key; by default, the key is not rotated
    */
   public record NewKey(
       String region,
@@ -46,8 +46,8 @@ public final class KeyApi {
   public record KeyDescription(String description) {}
 
   /**
-   * @param rotationSeconds the interval between new versions of the key: 604800 (7 days) to
-   *     63072000 (2 years); by default, the key is not rotated
+   * @param rotationSeconds 604800 to 63072000 seconds (7 days to 2 years) between new versions of
+   *     the key; by default, the key is not rotated
    */
   public record KeyRotation(Optional<Long> rotationSeconds) {}
 

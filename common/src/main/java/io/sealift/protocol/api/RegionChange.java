@@ -13,8 +13,8 @@ import java.util.Optional;
  * @param unlimited true removes that limit
  * @param windows replace all windows; at most 50
  * @param zone the time zone of the windows
- * @param scrubEverySeconds the interval between the starts of two scrubs, up to 31622400 seconds; 0
- *     disables scrubbing
+ * @param scrubEverySeconds 0 to 31622400 seconds between the starts of two scrubs; 0 disables
+ *     scrubbing
  * @param scrubBytesPerSecond the maximum read rate of a scrub; at least 1048576
  * @param maxOfflineSeconds 60 to 31622400 seconds that the site serves its hosts without a
  *     coordinator; 0 removes the limit

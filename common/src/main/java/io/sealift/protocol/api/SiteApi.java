@@ -65,7 +65,7 @@ public final class SiteApi {
   }
 
   /**
-   * @param expiresInSeconds how long the join token is valid: 1 to 3600, by default 3600
+   * @param expiresInSeconds 1 to 3600 seconds for which the join token is valid; by default 3600
    * @param keyRing a backup of the region's key ring for the joining machine, encrypted with a key
    *     that serves only this join, in base64
    * @param imagesOf the account whose images the joining machine may pull, or {@code none} to give
@@ -135,7 +135,7 @@ public final class SiteApi {
       Optional<String> accessKeyId) {}
 
   /**
-   * @param status {@code live} from the liveness check, {@code ready} from the readiness check
+   * @param status {@code live} or {@code ready}; the result of the liveness or the readiness check
    */
   public record StatusJson(String status) {}
 

@@ -62,11 +62,11 @@ public final class VersionApi {
    * @param targets the target regions; with allRegions, list only the regions for which you choose
    *     a key
    * @param optional the regions that a release does not wait for
-   * @param keep how many released versions to keep, 1 to 10000; older ones are deleted
+   * @param keep 1 to 10000 released versions to keep; older ones are deleted
    * @param keepAll true to delete nothing, as a new rule does
    * @param keepIn overrides of {@code keep} for single regions; replaces all earlier overrides
-   * @param maxWaitSeconds how long a release waits for an absent region, counted from the last
-   *     contact: 0 to 31622400 seconds; initially one day
+   * @param maxWaitSeconds 0 to 31622400 seconds that a release waits for an absent region, counted
+   *     from the last contact; initially one day
    * @param waitForever true if releases never leave an absent region out
    * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion;
    *     initially one day
