@@ -156,4 +156,5 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-  </dependencies></project>
+  </dependencies>
+</project>

@@ -32,9 +32,11 @@ class ForegroundRunnerTest {
     public static void main(String[] arguments) {
       PrintWriter err = new PrintWriter(System.err, true, UTF_8);
       ForegroundRunner.prepare("logback-test.xml");
+      // Loads the native library, which would fall back to the JDK's cipher during a shutdown.
+      AeadEngine engine = AeadEngine.best();
       ForegroundRunner.run(
           () -> {
-            try (AeadCipher cipher = AeadEngine.best().create(new byte[32])) {
+            try (AeadCipher cipher = engine.create(new byte[32])) {
               cipher.begin(new byte[12], new byte[0]);
               cipher.seal(new byte[1], 0, 1, new byte[1], 0);
             }
