@@ -550,7 +550,7 @@ const texts = {
   'restore.confirm': 'Confirm the restore',
   'restore.hint': 'Clear each one that was withdrawn after the backup. The others will work again.',
   'restore.doubtful': 'doubtful',
-  'restore.doubtful.hint': 'Check the doubtful ones, because the sites could not tell.',
+  'restore.doubtful.hint': 'Review the doubtful ones, because the sites could not tell.',
   'restore.recovered': 'These stay withdrawn, as the sites have proved: {names}',
   'restore.shares': 'Shares',
   'restore.share': '{name} of {owner} in {region}, for {sharedWith}',
