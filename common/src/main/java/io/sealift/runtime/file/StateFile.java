@@ -145,23 +145,32 @@ public final class StateFile<T> {
 
   /**
    * Writes the value atomically, and keeps the fields that a newer release has added. A damaged
-   * file is replaced. So is a file that this user may not read, unless processes share it.
+   * file is replaced. So is an unreadable file, unless processes share it.
    *
    * @throws IOException also if the file needs a newer release; it is then unchanged
    */
   public void update(T value) throws IOException {
-    byte[] json;
+    byte[] older;
     try {
-      json = codec.merge(SymlinkSafeFile.readAllBytes(path), value);
-    } catch (NewerReleaseException e) {
-      throw codec.needsNewerRelease(path, e);
+      older = SymlinkSafeFile.readAllBytes(path);
     } catch (IOException e) {
-      if (isShared && Files.exists(path) && !Files.isReadable(path)) {
+      if (isShared && !(e instanceof NoSuchFileException)) {
         throw e;
       }
-      json = codec.encode(value);
+      write(value);
+      return;
     }
-    replace(json);
+    replace(merged(older, value));
+  }
+
+  private byte[] merged(byte[] older, T value) throws IOException {
+    try {
+      return codec.merge(older, value);
+    } catch (NewerReleaseException e) {
+      throw codec.needsNewerRelease(path, e);
+    } catch (IOException damaged) {
+      return codec.encode(value);
+    }
   }
 
   private void replace(byte[] json) throws IOException {

@@ -44,4 +44,13 @@ class StateFileTest {
     StateFile.shared(file.path(), Counter.class).write(new Counter(2));
     assertThat(file.read()).contains(new Counter(2));
   }
+
+  @Test
+  void aSharedFileIsNotReplacedAfterAReadError(@TempDir Path other) throws IOException {
+    Path loop = Files.createSymbolicLink(other.resolve("loop"), Path.of("loop"));
+
+    assertThatThrownBy(() -> StateFile.shared(loop, Counter.class).update(new Counter(1)))
+        .isInstanceOf(IOException.class);
+    assertThat(loop).isSymbolicLink();
+  }
 }
