@@ -153,7 +153,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Whether all files at or below this path lie in {@code regions/REGION/store}, which a user may
+   * Whether all files at or below this path are in {@code regions/REGION/store}, which a user may
    * mount before the first start. Unlike settings, store files are harmless even if another user
    * planted them: they hold no addresses or usable keys. Returns false for symbolic links, which
    * could redirect an agent's writes and deletions.

@@ -52,7 +52,7 @@ public class AgentRegistry {
 
     /**
      * Whether the last registration is within {@code lately} of now, in either direction. A
-     * registration can lie in the future if the clock was set back.
+     * registration can be in the future if the clock was set back.
      */
     public boolean isWithin(Duration lately, Instant now) {
       return Duration.between(at, now).abs().compareTo(lately) <= 0;

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A time-limited token that stands in for an access key, for clients that cannot sign requests. Its
- * text is {@code sealift1.<access key id>.<expiry, epoch seconds>.<signature>}. The signature
+ * A time-limited token that substitutes for an access key, for clients that cannot sign requests.
+ * Its text is {@code sealift1.<access key id>.<expiry, epoch seconds>.<signature>}. The signature
  * covers {@code SEALIFT-TOKEN-V1 \n access key id \n expiry}. It is an HMAC-SHA256 with the access
  * key's secret. Anyone who has a token can use it, so it must not be logged.
  *

@@ -172,7 +172,7 @@ final class InputRecordProcessor {
 
   /**
    * Call this after a batch was refused. Marks its commands whose deadline has passed, so that the
-   * retry skips them, and returns whether it found new ones. Reads the brokers' time anew, because
+   * retry skips them, and returns whether it found new ones. Reads the brokers' time again, because
    * their clock might have been corrected since the last append.
    */
   boolean dropLate() {

@@ -141,8 +141,8 @@ public record Version(
   }
 
   /**
-   * Returns a pinned or unpinned copy. Pinning resets the retention grace period, which starts anew
-   * after the version is unpinned.
+   * Returns a pinned or unpinned copy. Pinning resets the retention grace period, which starts
+   * again after the version is unpinned.
    */
   public Version withPin(boolean other) {
     return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);

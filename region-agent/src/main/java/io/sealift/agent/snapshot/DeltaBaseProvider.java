@@ -34,7 +34,7 @@ public record DeltaBaseProvider(CommittedSnapshots snapshots) {
   /**
    * Returns the secret from which the keys of patches against {@code base} are derived. It comes
    * from that snapshot's hashes, and differs for each {@link PatchKind}: a fingerprint exchange
-   * reveals its secret to the source, which must not thereby be able to decrypt shared patches.
+   * reveals its secret to the source, which must stay unable to decrypt shared patches.
    *
    * @throws StoreException with {@code SOURCE_GONE} or {@code SOURCE_CORRUPT} if the snapshot is
    *     deleted or damaged

@@ -59,7 +59,7 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
   /**
    * Records the first store of a region. Returns false instead if the store has another cluster's
    * id and the journal has snapshots. A journal without snapshots might have been lost and created
-   * anew, so then this cluster takes over the store's cluster id.
+   * again, so then this cluster takes over the store's cluster id.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
     Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
