@@ -1,0 +1,224 @@
+package io.sealift.benchmark.fleet;
+
+import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.runtime.file.Directories;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import io.sealift.protocol.api.RegionApi;
+import java.util.concurrent.ConcurrentSkipListMap;
+import io.sealift.client.ApiClient;
+import io.sealift.protocol.message.StrictJson;
+import java.util.Optional;
+import java.time.Duration;
+import io.sealift.client.ClusterFinder;
+import java.nio.file.Files;
+import io.sealift.agent.RegionAgent;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.nio.file.Path;
+import java.util.concurrent.Future;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
+import java.util.Map;
+import io.sealift.runtime.config.ConfigValues;
+import java.io.StringWriter;
+import java.io.PrintWriter;
+import io.sealift.agent.RegionAgentConfig;
+import java.util.List;
+import io.sealift.app.trial.ParallelTasks;
+import io.sealift.benchmark.product.ScrapedMetrics;
+import java.net.URI;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.HashMap;
+import io.sealift.app.Sealift;
+import java.util.TreeSet;
+import java.io.InputStream;
+import io.sealift.app.layout.Role;
+import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE_ADDRESS;
+import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE;
+
+/**
+ * A head office from {@code server init}, and branches from {@code join}, on a {@link
+ * FleetNetwork}. The branches' agents and all commands run in this JVM. Confined to one thread.
+ */
+final class Fleet implements AutoCloseable {
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(8);
+
+  final FleetNetwork network = new FleetNetwork();
+  final HeadOffice headOffice;
+
+  private final Path directory;
+  private final Map<String, RegionAgent> agents = new ConcurrentSkipListMap<>();
+  private final Map<Path, Long> backupSizes = new HashMap<>();
+  private final Set<String> seenProblems = new TreeSet<>();
+  private @Nullable ApiClient api;
+
+  /** The result of a command. Its text has both output streams, as a CI job's log does. */
+  record Output(int exitCode, String text) {
+    Output succeeded() throws IOException {
+      if (exitCode != 0) {
+        throw new IOException("sealift ended with %d: %s".formatted(exitCode, text));
+      }
+      return this;
+    }
+
+    /** The lines that the text needs in a terminal of 80 columns. */
+    int lines() {
+      return text.lines().mapToInt(line -> Math.max(1, (line.length() + 79) / 80)).sum();
+    }
+  }
+
+  interface Condition {
+    boolean holds() throws IOException, InterruptedException;
+  }
+
+  Fleet(Path directory) throws IOException, InterruptedException {
+    this.directory = directory;
+    this.headOffice = new HeadOffice(network.host(HEAD_OFFICE), directory.resolve(HEAD_OFFICE));
+  }
+
+  /** Sets the head office up, and returns when its agent is online. */
+  void open() throws IOException, InterruptedException {
+    String init = "server init --json --host %s --region %s --dir".formatted(HEAD_OFFICE_ADDRESS, HEAD_OFFICE);
+    run(init, directory.resolve(HEAD_OFFICE));
+    headOffice.start();
+    ClusterFinder logins = new ClusterFinder(environment(HEAD_OFFICE));
+    api = network.host(HEAD_OFFICE).call(() -> new ApiClient(logins.find(Optional.empty(), Optional.empty()).settings(), Duration.ofSeconds(30)));
+    awaitAgents();
+  }
+
+  /** Joins further branches, and returns when this many are online. */
+  void growTo(int branches) throws IOException, InterruptedException {
+    List<Future<?>> starts = new ArrayList<>();
+    for (int number = agents.size() + 1; number <= branches; number++) {
+      String site = "shop-%02d".formatted(number);
+      network.addBranch(site);
+      String join = StrictJson.mapper().readTree(run("region add --json " + site).text()).required("command").asText();
+      Path settings = directory.resolve(site);
+      NetworkHost.await(start(site, site, join.substring(join.indexOf("join ")) + " --dir", settings)).succeeded();
+      starts.add(network.host(site).start(() -> {
+        ConfigValues values = RegionAgentConfig.read(Optional.of(Role.AGENT.fileIn(settings)), Map.of());
+        RegionAgent agent = RegionAgent.start(RegionAgentConfig.of(values).withoutStopGrace(), new RoleMetricsRegistry());
+        agents.put(site, agent);
+        return agent;
+      }));
+    }
+    for (Future<?> start : starts) {
+      await("the start of an agent", start::isDone);
+      NetworkHost.await(start);
+    }
+    awaitAgents();
+  }
+
+  void awaitAgents() throws IOException, InterruptedException {
+    await("all agents", () -> ask(api -> api.call(RegionApi.LIST_REGIONS)).regions().stream().filter(region -> region.agents() > 0).count() > agents.size());
+  }
+
+  List<String> branches() {
+    return List.copyOf(agents.keySet());
+  }
+
+  /** Runs a command at the head office, which must succeed. The files are its last arguments. */
+  Output run(String line, Path... files) throws IOException, InterruptedException {
+    return NetworkHost.await(start(HEAD_OFFICE, line, files)).succeeded();
+  }
+
+  /** Starts a command at a site, with the administrator's login. */
+  Future<Output> start(String site, String line, Path... files) {
+    return start(site, HEAD_OFFICE, line, files);
+  }
+
+  private Future<Output> start(String site, String user, String line, Path... files) {
+    String[] words = Stream.concat(Stream.of(line.split(" ")), Stream.of(files).map(Path::toString)).toArray(String[]::new);
+    return network.host(site).start(() -> {
+      StringWriter text = new StringWriter();
+      PrintWriter out = new PrintWriter(text);
+      int code = Sealift.programFor(environment(user), InputStream.nullInputStream(), words).setOut(out).setErr(out).execute(words);
+      return new Output(code, text.toString());
+    });
+  }
+
+  private Map<String, String> environment(String user) {
+    return Map.of("XDG_CONFIG_HOME", directory.resolve("logins").resolve(user).toString(), "COLUMNS", "80");
+  }
+
+  private interface Request<T> {
+    T send(ApiClient api) throws IOException, InterruptedException;
+  }
+
+  private <T> T ask(Request<T> request) throws IOException, InterruptedException {
+    return network.host(HEAD_OFFICE).call(() -> request.send(Objects.requireNonNull(api)));
+  }
+
+  /** The current problems, as {@code CODE SUBJECT}, without the reminder to check the recovery key. */
+  List<String> problems() throws IOException, InterruptedException {
+    return ask(api -> api.call(RegionApi.LIST_PROBLEMS)).problems().stream()
+        .filter(problem -> !problem.code().equals(ProblemCode.RECOVERY_KEY_UNCHECKED.name()))
+        .map(problem -> problem.code() + " " + problem.subject())
+        .toList();
+  }
+
+  /** Returns the problems that {@link #await} has seen since the last call. */
+  List<String> takeSeenProblems() {
+    List<String> seen = List.copyOf(seenProblems);
+    seenProblems.clear();
+    return seen;
+  }
+
+  /** Returns the sum of all series of one of the coordinator's metrics. */
+  long metric(String name) throws IOException, InterruptedException {
+    URI address = URI.create("https://127.0.0.1:9104/metrics");
+    return (long) ask(api -> ScrapedMetrics.read(address, api.settings())).sum(name, "");
+  }
+
+  /** The size of all backups that each branch had at any call of this method. */
+  SiteBytes receivedBackups() throws IOException {
+    Map<String, Long> bySite = new HashMap<>();
+    for (String site : agents.keySet()) {
+      Path backups = directory.resolve(site).resolve("keys/backups");
+      for (Path file : Files.exists(backups) ? Directories.list(backups) : List.<Path>of()) {
+        if (file.toString().endsWith(".backup")) {
+          backupSizes.putIfAbsent(file, file.toFile().length());
+        }
+      }
+      bySite.put(site, backupSizes.entrySet().stream().filter(file -> file.getKey().startsWith(backups)).mapToLong(Map.Entry::getValue).sum());
+    }
+    return new SiteBytes(bySite);
+  }
+
+  /**
+   * Checks a condition every second, and records the problems of that time. A failed request counts
+   * as "not yet", because the head office may be starting.
+   *
+   * @throws IOException after eight minutes
+   */
+  void await(String what, Condition condition) throws IOException, InterruptedException {
+    IOException failure = null;
+    for (long end = System.nanoTime() + TIMEOUT.toNanos(); System.nanoTime() - end < 0; ) {
+      try {
+        seenProblems.addAll(problems());
+        if (condition.holds()) {
+          return;
+        }
+      } catch (IOException e) {
+        failure = e;
+      }
+      TimeUnit.SECONDS.sleep(1);
+    }
+    throw new IOException("timed out waiting for %s; problems: %s; errors: %s".formatted(what, seenProblems, headOffice.errors()), failure);
+  }
+
+  void pass(Duration time) throws IOException, InterruptedException {
+    long end = System.nanoTime() + time.toNanos();
+    await("the API", () -> System.nanoTime() - end >= 0);
+  }
+
+  @Override
+  public void close() {
+    try (network; headOffice) {
+      ParallelTasks.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList());
+    }
+  }
+}
