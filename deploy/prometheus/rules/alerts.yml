@@ -150,26 +150,26 @@ groups:
             Agent {{ $labels.instance }} of region {{ $labels.region }} hangs in a read or write
           runbook: docs/reference/alerts.md#sealiftattemptstuck
       - alert: SealiftJobStalled
-        expr: max by (job_id, region) (sealift_target_stalled_seconds) > 600
+        expr: max by (position, region) (sealift_target_stalled_seconds) > 600
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: >-
-            Job {{ $labels.job_id }} to {{ $labels.region }} has made no progress for
+            A copy to {{ $labels.region }} has made no progress for
             {{ $value | humanizeDuration }}
           runbook: docs/reference/alerts.md#sealiftjobstalled
       - alert: SealiftJobLate
         expr: >-
-          max by (job_id, region) (sealift_target_running_seconds) > 900 + max by
-          (job_id, region) (sealift_target_size_bytes) / 1e7 unless max by (job_id,
+          max by (position, region) (sealift_target_running_seconds) > 900 + max by
+          (position, region) (sealift_target_size_bytes) / 1e7 unless max by (position,
           region) (sealift_target_limit_bytes_per_second)
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Job {{ $labels.job_id }} to {{ $labels.region }} has run for
+            A copy to {{ $labels.region }} has run for
             {{ $value | humanizeDuration }}, longer than expected for its size
           runbook: docs/reference/alerts.md#sealiftjoblate
       - alert: SealiftQueueOld

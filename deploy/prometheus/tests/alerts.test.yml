@@ -284,7 +284,7 @@ tests:
   - name: SealiftJobStalled
     interval: 1m
     input_series:
-      - series: 'sealift_target_stalled_seconds{job_id="j-1",region="west"}'
+      - series: 'sealift_target_stalled_seconds{position="1",region="west"}'
         values: '0+60x40'
     alert_rule_test:
       - eval_time: 15m
@@ -292,15 +292,15 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
-              job_id: "j-1"
+              position: "1"
               region: "west"
             exp_annotations:
-              summary: "Job j-1 to west has made no progress for 15m 0s"
+              summary: "A copy to west has made no progress for 15m 0s"
               runbook: "docs/reference/alerts.md#sealiftjobstalled"
   - name: SealiftJobStalled is quiet
     interval: 1m
     input_series:
-      - series: 'sealift_target_stalled_seconds{job_id="j-1",region="west"}'
+      - series: 'sealift_target_stalled_seconds{position="1",region="west"}'
         values: '0 60 120 180 0 60 120 180 0 60 120 180 0 60 120 180 0'
     alert_rule_test:
       - eval_time: 15m
@@ -308,9 +308,9 @@ tests:
   - name: SealiftJobLate
     interval: 1m
     input_series:
-      - series: 'sealift_target_running_seconds{job_id="j-1",region="west"}'
+      - series: 'sealift_target_running_seconds{position="1",region="west"}'
         values: '0+60x40'
-      - series: 'sealift_target_size_bytes{job_id="j-1",region="west"}'
+      - series: 'sealift_target_size_bytes{position="1",region="west"}'
         values: '1e9x40'
     alert_rule_test:
       - eval_time: 30m
@@ -318,23 +318,23 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
-              job_id: "j-1"
+              position: "1"
               region: "west"
             exp_annotations:
-              summary: "Job j-1 to west has run for 30m 0s, longer than expected for its size"
+              summary: "A copy to west has run for 30m 0s, longer than expected for its size"
               runbook: "docs/reference/alerts.md#sealiftjoblate"
   - name: SealiftJobLate is quiet
     interval: 1m
     input_series:
-      - series: 'sealift_target_running_seconds{job_id="j-1",region="west"}'
+      - series: 'sealift_target_running_seconds{position="1",region="west"}'
         values: '0+60x40'
-      - series: 'sealift_target_size_bytes{job_id="j-1",region="west"}'
+      - series: 'sealift_target_size_bytes{position="1",region="west"}'
         values: '1e9x40'
-      - series: 'sealift_target_limit_bytes_per_second{job_id="j-1",region="west"}'
+      - series: 'sealift_target_limit_bytes_per_second{position="1",region="west"}'
         values: '1000x40'
-      - series: 'sealift_target_running_seconds{job_id="j-2",region="west"}'
+      - series: 'sealift_target_running_seconds{position="2",region="west"}'
         values: '0+60x40'
-      - series: 'sealift_target_size_bytes{job_id="j-2",region="west"}'
+      - series: 'sealift_target_size_bytes{position="2",region="west"}'
         values: '1e11x40'
     alert_rule_test:
       - eval_time: 30m

@@ -62,7 +62,6 @@ import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
@@ -179,8 +178,9 @@ public final class Coordinator implements AutoCloseable {
     var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, health, clock, interval));
     DecisionEngine engine = opened(startEngine(kafka, tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
-    announcer.publishAddresses(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine));
+    announcer.publishAddresses(
+        agents, view, clock, () -> engine.isOwner() && !health.isUnreachable(), views::send);
     var files = new CoordinatorDataDirectory(settings.dataDirectory());
     opened(agents.diagnoses().persistIn(files.diagnoses()));
     var listener = new AgentRegistrationListener(agents, clock, clock).observedBy(this::heard);
@@ -216,9 +216,7 @@ public final class Coordinator implements AutoCloseable {
     certificates.start(announcer::publish);
     views.start(policy.catalog(), sealer, agents, clock);
     opened(backups).start(views.forBackups(agents, clock));
-    Duration flushes = AccessKeyUseTracker.INTERVAL;
-    opened(new BackgroundScheduler("last-uses"))
-        .repeat(flushes, flushes, () -> lastUses.flush(view, sender));
+    opened(PeriodicCommands.start(view, sender, lastUses, agents.hosts(), clock));
     startApi(sender, archive, nonceLog, tickets, health, failure);
     LOGGER
         .atInfo()

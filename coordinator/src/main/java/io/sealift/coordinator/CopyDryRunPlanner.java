@@ -25,6 +25,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CopyRequest;
@@ -173,7 +174,16 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             () ->
                 agents
                     .outage(route.get(0), clock.instant())
-                    .map(why -> "may wait for the source: " + why));
+                    .map(why -> "may wait for the source: " + why))
+        .or(() -> unprobedLink(lastSource(route), region));
+  }
+
+  private Optional<String> unprobedLink(RegionId source, RegionId target) {
+    Instant now = clock.instant();
+    return agents.links().between(source, target, now).isEmpty()
+            && agents.links().expected(source, target, now) == LinkState.CLOSED
+        ? Optional.of("may wait: other regions cannot reach the ports of " + source)
+        : Optional.empty();
   }
 
   private Optional<Long> rate(ClusterState state, CopyPlan plan, RegionId region) {

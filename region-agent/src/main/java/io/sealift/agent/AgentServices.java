@@ -303,8 +303,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   AgentRegistryUpdater addressListener(DirectiveListener next) {
-    AgentRegistryUpdater addresses =
-        new AgentRegistryUpdater(agents, steady, new RecordAgeEstimator(clock), next);
+    var addresses = new AgentRegistryUpdater(agents, steady, new RecordAgeEstimator(clock), next);
     next.observedBy(addresses::onDirective);
     return addresses;
   }
@@ -360,7 +359,8 @@ final class AgentServices implements AutoCloseable {
         keyProtection,
         clock.instant(),
         Optional.empty(),
-        endpoints.ports().others());
+        endpoints.ports().others(),
+        Optional.of(true));
   }
 
   /** Returns why the store does not work, or empty if it is healthy. Never blocks. */

@@ -172,9 +172,8 @@ final class ClusterSession {
       return;
     }
     site.knownKeys().holdBack(true);
-    // Read the directives topic first: a task of a cancelled target must not start, and a ticket is
-    // valid only if its signer's key is known.
-    readDirectivesAndAddresses();
+    // Read the directives first: they cancel tasks, and have the keys that verify tickets.
+    Consumer<ViewMessage> peers = readDirectivesAndAddresses()::onViewMessage;
     hasReachedKafka = true;
     followAddress();
     address.repeat(AgentEndpoints.PERIOD, AgentEndpoints.PERIOD, this::followAddress);
@@ -200,7 +199,7 @@ final class ClusterSession {
     }
     site.entry().await(services.admission(), status::waiting);
     // Read views first: a clone with a duplicate agent id blocks in awaitId, but needs revocations.
-    read(Topics.views(region), site.hosts().listener(this::heard));
+    read(Topics.views(region), site.hosts().listener(peers.andThen(this::heard)));
     membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);
     awaitRingDirective();
     site.knownKeys().holdBack(false);
@@ -208,7 +207,7 @@ final class ClusterSession {
     site.hosts().joined();
     backups.start();
     heartbeat.start();
-    probes.start(reporter::report, reporter.idleState()::isResting);
+    probes.start(reporter::report, reporter.idleState()::isResting, reporter::losses);
     renewal.ifPresent(CertificateRenewal::resendSoon);
     damage.repeat(Duration.ZERO, Duration.ofMillis(1), reporter::sendDamage);
     checks.repeat(CHECK, CHECK, this::checkMembership);
@@ -237,6 +236,7 @@ final class ClusterSession {
 
   private void heard(ViewMessage message) {
     backups.onMessage(message);
+    probes.onMessage(message);
     observer.accept(message);
     if (message instanceof ViewMessage.ClaimAnswered answer) {
       membership.heard(answer);
@@ -245,7 +245,7 @@ final class ClusterSession {
     }
   }
 
-  private void readDirectivesAndAddresses() throws InterruptedException {
+  private AgentRegistryUpdater readDirectivesAndAddresses() throws InterruptedException {
     DirectiveListener directives =
         new DirectiveListener(
                 services.tickets(),
@@ -258,6 +258,7 @@ final class ClusterSession {
     AgentRegistryUpdater addresses = services.addressListener(directives);
     checks.repeat(AgentRegistryUpdater.REFRESH, AgentRegistryUpdater.REFRESH, addresses::refresh);
     read(Topics.DIRECTIVES, addresses);
+    return addresses;
   }
 
   private void followAddress() {

@@ -413,6 +413,7 @@ final class FakeCoordinator implements AutoCloseable {
         KeyProtection.DEFAULT,
         real.at(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -32,8 +32,6 @@ import org.slf4j.LoggerFactory;
  * file prevents it.
  */
 public final class EmbeddedKafka implements AutoCloseable {
-  /** The maximum number of regions, given the broker's limits on Kafka share groups. */
-  public static final int MAX_REGIONS = 32;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(EmbeddedKafka.class);
   private static final String PORT_FILE = "port";

@@ -1,6 +1,5 @@
 package io.sealift.app.trial;
 
-import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.config.ByteSize;
@@ -28,12 +27,13 @@ public record TrialClusterSettings(
     Map<RegionId, Map<String, String>> given) {
   private static final int MAX_AGENTS = 8;
   private static final int MAX_PORT = 65_535;
+  private static final int MAX_REGIONS = 32;
 
   public TrialClusterSettings {
     regions = List.copyOf(regions);
     given = Map.copyOf(given);
-    if (regions.isEmpty() || regions.size() > EmbeddedKafka.MAX_REGIONS) {
-      throw new IllegalArgumentException("regions: must be 1 to " + EmbeddedKafka.MAX_REGIONS);
+    if (regions.isEmpty() || regions.size() > MAX_REGIONS) {
+      throw new IllegalArgumentException("regions: must be 1 to " + MAX_REGIONS);
     }
     if (new HashSet<>(regions).size() < regions.size()) {
       throw new IllegalArgumentException("regions: must not name the same region twice");

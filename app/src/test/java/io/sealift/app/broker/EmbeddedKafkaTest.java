@@ -60,8 +60,8 @@ class EmbeddedKafkaTest {
     try (EmbeddedKafka kafka = new EmbeddedKafka(directory, 0)) {
       assertThat(kafka.bootstrapServers()).isEqualTo(address);
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
-        assertThat(ShareGroupLimits.problems(admin, 32)).isEmpty();
-        assertThat(ShareGroupLimits.problems(admin, 33)).hasSize(1);
+        assertThat(ShareGroupLimits.problems(admin, 300)).isEmpty();
+        assertThat(ShareGroupLimits.problems(admin, 4000)).hasSize(1);
       }
       assertThat(readAll(kafka)).containsExactly("first", "second");
       assertThat(takeOne(kafka)).isEqualTo("second");

@@ -22,6 +22,12 @@ public final class ShareGroupLimits {
   /** The largest share group that Kafka allows. */
   private static final int MEMBERS = 1000;
 
+  /**
+   * The share sessions for each region, in addition to one full group. An agent needs one, and most
+   * regions have one agent.
+   */
+  private static final int SESSIONS_PER_REGION = 10;
+
   private ShareGroupLimits() {}
 
   /**
@@ -55,7 +61,7 @@ public final class ShareGroupLimits {
 
   static List<String> problems(String broker, Map<String, String> values, int regions) {
     List<String> problems = new ArrayList<>();
-    new TreeMap<>(Map.of(GROUP_SIZE, MEMBERS, SESSIONS, MEMBERS * regions))
+    new TreeMap<>(Map.of(GROUP_SIZE, MEMBERS, SESSIONS, MEMBERS + SESSIONS_PER_REGION * regions))
         .forEach(
             (name, least) -> {
               String value = values.getOrDefault(name, least.toString());

@@ -65,6 +65,8 @@ public final class HostReportApi {
    *
    * @param entry the name and platform of the host's VM template, as {@code web-incus}
    * @param error why the host's last run failed, in the host's own words
+   * @param reportedAt the time of the last report. A coordinator that has not received the host's
+   *     hourly repetitions, as after a restart, gives the time of the last change
    */
   public record FollowerJson(
       RegionId region,

@@ -75,6 +75,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param sealBytesPerSecond measured by the self-test at start
    * @param seen the journal position of the agent's view. The head office checks it before using
    *     the agent, to detect lost journal records
+   * @param readsPeers true if the agent reads its peers from the topic of its view; absent if it
+   *     finds addresses only among the directives
    */
   @RecordBuilder
   record AgentRegistered(
@@ -99,7 +101,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       KeyProtection keyProtection,
       Instant at,
       Optional<SignedJournalPosition> seen,
-      Optional<OtherAddresses> others)
+      Optional<OtherAddresses> others,
+      Optional<Boolean> readsPeers)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 
@@ -215,8 +218,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
   }
 
   /**
-   * The results of probing the network links to all regions that the agent's region fetches from.
-   * One agent of each region sends it.
+   * The results of probing the network links from the region's sources. One agent of each region
+   * sends it after a change, and whenever it receives its list of peers.
    */
   record LinksProbed(AgentId agentId, RegionId region, List<LinkProbeResult> links)
       implements AgentMessage {}

@@ -22,7 +22,7 @@ public record LinkProbeResult(
     Optional<UntrustedText> problem,
     long roundTripMicros,
     Optional<Long> bytesPerSecond) {
-  /** The time between two probes of an open link that copies use. */
+  /** The time between two probes of a link that seems open, although requests over it fail. */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
   public LinkProbeResult {

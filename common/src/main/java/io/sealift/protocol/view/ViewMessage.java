@@ -3,8 +3,10 @@ package io.sealift.protocol.view;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.SignedJournalPosition;
@@ -86,6 +88,33 @@ public sealed interface ViewMessage {
     @Override
     public String key() {
       return (heldAt.isEmpty() ? "grant/" : "refusal/") + (agentId.value().hashCode() & 0xfff);
+    }
+  }
+
+  /**
+   * Names the regions that this region deals with. The message uses the view's topic, but is not
+   * part of the view. Each new owner of the engine sends it, and repeats it hourly.
+   *
+   * @param probed the regions to probe
+   * @param used those of them from which the region has recently copied, or tried to
+   * @param addressed the regions whose {@link PeerAddresses} are valid
+   */
+  record PeerList(List<RegionId> probed, List<RegionId> used, List<RegionId> addressed)
+      implements ViewMessage {
+    @Override
+    public String key() {
+      return "peers";
+    }
+  }
+
+  /**
+   * The addresses and keys of all agents of a peer. They count only while the {@link PeerList}
+   * names the peer, so a coordinator need not know which records its predecessors have left.
+   */
+  record PeerAddresses(RegionId region, List<AgentAddress> agents) implements ViewMessage {
+    @Override
+    public String key() {
+      return "peer/" + region;
     }
   }
 

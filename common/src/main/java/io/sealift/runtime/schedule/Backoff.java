@@ -54,6 +54,8 @@ public enum Backoff {
    * below an hour.
    */
   FOLLOW(Duration.ofMinutes(9), Duration.ofMinutes(54)),
+  /** Backoff for probing a closed link that no copy uses, such as one from a site behind NAT. */
+  PROBE(Duration.ofSeconds(10), Duration.ofHours(1)),
   /** Backoff for retrying a repair from the same source. */
   REPAIR(Duration.ofMinutes(1), Duration.ofDays(1));
 

@@ -234,7 +234,7 @@ public final class MetricNames {
   @MetricDescription(
       kind = GAUGE,
       tags = "region",
-      meaning = "Regions that this region may fetch from, but cannot reach.")
+      meaning = "Regions that this region probes, but cannot reach.")
   public static final String LINKS_CLOSED = "sealift.links.closed";
 
   @MetricDescription(

@@ -24,7 +24,7 @@ public final class SiteMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "region; host: empty for the region itself; account; image; version: the one to get",
+      tags = "region; host: empty for the region itself; account; image",
       meaning =
           "How long a region or a host has lacked the latest version of an image: the age of the"
               + " first version that it has missed, or of a rollback. Only for the 200 oldest cases"

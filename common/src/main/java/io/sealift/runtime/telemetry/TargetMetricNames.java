@@ -11,30 +11,30 @@ public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning =
-          "Size of a running target. Metrics with the tag job_id exist for at most 200 targets:"
-              + " those that have run the longest.")
+          "Size of a running target. Position 1 is the target that has been in its state the"
+              + " longest in its region. Only the 200 oldest targets have metrics.")
   public static final String SIZE = "sealift.target.size";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning = "Copied bytes of a running target.")
   public static final String DONE = "sealift.target.done";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning = "Bytes of a running target that are encrypted and durable in its region.")
   public static final String SEALED = "sealift.target.sealed";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning =
           "Bytes that the region has received for the finished segments of a running target. Less"
               + " than their size if the region had an older version, or if blocks were"
@@ -45,8 +45,8 @@ public final class TargetMetricNames {
       kind = GAUGE,
       unit = "seconds",
       tags =
-          "job_id; region; stage: queue, key-service, turn, limit, source, network, compare, open,"
-              + " seal, write, sync",
+          "region; position; stage: queue, key-service, turn, limit, source, network, compare,"
+              + " open, seal, write, sync",
       meaning =
           "Time that a running target has spent in the queue and in each stage of its segments, if"
               + " this coordinator has it in memory. sealift_stage_time_seconds_total explains the"
@@ -56,28 +56,28 @@ public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes per second",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning = "Speed of a running target. Absent while it is unknown.")
   public static final String SPEED = "sealift.target.speed";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes per second",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning = "Rate limit of a running target. Absent without a limit.")
   public static final String LIMIT = "sealift.target.limit";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning = "Estimated remaining time of a running target. Absent while it is unknown.")
   public static final String REMAINING = "sealift.target.remaining";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning =
           "Time that a running copy has spent in its current state: preflight, creating or"
               + " committing.")
@@ -86,7 +86,7 @@ public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "job_id; region",
+      tags = "region; position",
       meaning = "Time without a change in the bytes or the state of a running copy.")
   public static final String STALLED = "sealift.target.stalled";
 

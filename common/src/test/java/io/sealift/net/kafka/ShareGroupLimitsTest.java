@@ -11,7 +11,7 @@ class ShareGroupLimitsTest {
     Map<String, String> defaults =
         Map.of("group.share.max.size", "200", "group.share.max.share.sessions", "2000");
 
-    assertThat(ShareGroupLimits.problems("2", defaults, 3))
+    assertThat(ShareGroupLimits.problems("2", defaults, 200))
         .containsExactlyInAnyOrder(
             "broker 2: group.share.max.size is 200, so some agents may get no work; set it to 1000"
                 + " and restart",
@@ -25,7 +25,7 @@ class ShareGroupLimitsTest {
             ShareGroupLimits.problems(
                 "1",
                 Map.of("group.share.max.size", "1000", "group.share.max.share.sessions", "2000"),
-                2))
+                100))
         .isEmpty();
   }
 }

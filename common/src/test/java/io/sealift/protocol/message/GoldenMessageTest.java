@@ -88,10 +88,20 @@ class GoldenMessageTest {
             of(ViewMessage.class, TestBackupMessages.views()),
             of(AgentMessage.class, List.of(diagnosis())),
             of(ViewMessage.class, List.of(new ViewMessage.DiagnosisWanted(7))),
+            of(ViewMessage.class, peers()),
             of(CopyRequest.class, TestMessages.requests()),
             of(JobEventMessage.class, TestMessages.events()))
         .flatMap(stream -> stream)
         .map(golden -> Arguments.argumentSet(golden.name(), golden));
+  }
+
+  private static List<ViewMessage> peers() {
+    var agent = (AgentMessage.AgentRegistered) TestMessages.agents().get(0);
+    List<RegionId> regions = List.of(agent.region());
+    return List.of(
+        new ViewMessage.PeerList(regions, regions, regions),
+        new ViewMessage.PeerAddresses(
+            agent.region(), List.of(new DirectiveMessage.AgentAddress(agent, false))));
   }
 
   private static AgentMessage diagnosis() {

@@ -248,6 +248,7 @@ final class TestMessages {
             KeyProtection.DEFAULT,
             NOON,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
         new AgentMessage.IdClaimed(

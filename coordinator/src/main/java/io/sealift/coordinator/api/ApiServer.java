@@ -15,6 +15,7 @@ import io.sealift.coordinator.api.rest.DownloadsResource;
 import io.sealift.coordinator.api.rest.DryRunKeyChecks;
 import io.sealift.coordinator.api.rest.HealthAndOpenApiResource;
 import io.sealift.coordinator.api.rest.HoldsResource;
+import io.sealift.coordinator.api.rest.HostReportsResource;
 import io.sealift.coordinator.api.rest.ImageNamesResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
@@ -209,6 +210,7 @@ public final class ApiServer implements AutoCloseable {
     new ImportsResource(offers).addTo(routes);
     new ImageNamesResource(new ImageNameReader(catalog, jobs, services.catalogPolicy()))
         .addTo(routes);
+    new HostReportsResource(services.agents().hosts()).addTo(routes);
     new SnapshotsResource(catalog).addTo(routes);
     new KeysResource(catalog).addTo(routes);
     new QuotasResource().addTo(routes);

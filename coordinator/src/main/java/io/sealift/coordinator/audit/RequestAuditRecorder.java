@@ -63,6 +63,11 @@ public final class RequestAuditRecorder {
     return this;
   }
 
+  /** Marks the request as a mere heartbeat, which is audited like a read. */
+  public void markAsHeartbeat() {
+    changes = false;
+  }
+
   /**
    * Marks the request as an administrator's access to another account, so that it is always
    * audited. An empty {@code other} means all accounts.

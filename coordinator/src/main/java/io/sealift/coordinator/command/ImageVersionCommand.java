@@ -3,6 +3,7 @@ package io.sealift.coordinator.command;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.VersionApi.RuleChange;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -62,6 +63,13 @@ public sealed interface ImageVersionCommand extends Command {
 
   /** Records the result of one run of {@code sealift image follow} on a host. */
   record ReportHost(HostReportApi.HostReport report) implements ImageVersionCommand {}
+
+  /**
+   * Says that hosts have repeated their reports. Coordinators send it without a user's request.
+   *
+   * @param secondsAgo the age of each report, by the host's key in the journal
+   */
+  record HostsHeard(Map<String, Long> secondsAgo) implements ImageVersionCommand {}
 
   /** Forgets the reports of a host. */
   record RemoveHost(HostReportApi.HostRemoval host) implements ImageVersionCommand {}

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.BatchChanges;
@@ -70,6 +71,7 @@ public final class EngineDecider {
   private final RateLimitRebalancer shares = new RateLimitRebalancer(roster, visits);
   private final ReplicationWorkQueue names = new ReplicationWorkQueue();
   private final RegionAbsenceDetector absences = new RegionAbsenceDetector();
+  private final HostSilenceDetector hosts = new HostSilenceDetector();
   private final DamagedSnapshotCursor damaged = new DamagedSnapshotCursor();
   private Instant lastExpiry = Instant.EPOCH;
   private Instant lastRound = Instant.EPOCH;
@@ -126,6 +128,8 @@ public final class EngineDecider {
     if (message.command() instanceof RegionCommand) {
       // Check all replication rules again, because the set of regions may have changed.
       names.reset();
+    } else if (message.command() instanceof ImageVersionCommand.HostsHeard heard) {
+      hosts.heard(changes, heard);
     }
     new JobEventFactory(ids, now).keyRings(changes, before);
   }
@@ -310,6 +314,7 @@ public final class EngineDecider {
       if (!clock.isBehind(isSkipped)) {
         lastExpiry = changes.time();
       }
+      due.add(Decision.repeated("silent hosts", () -> hosts.check(changes)));
       due.addAll(clock.expiries(isSkipped));
       due.add(Decision.repeated("absent regions", () -> absences.check(changes, roster, now)));
     }

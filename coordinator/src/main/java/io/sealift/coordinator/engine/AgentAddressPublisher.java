@@ -1,6 +1,8 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.coordinator.rules.PeerPlan;
 import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.RegionId;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.protocol.message.AgentMessage;
@@ -12,24 +14,30 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.view.ViewMessage;
 import io.sealift.security.ticket.TicketVerifier;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the addresses and keys of agents on to all sites. Every site downloads each record, so
- * only changes are sent, with a rate limit for each region. It reads the directives to learn what
- * earlier owners of the engine have sent. Thread-safe, if only one thread calls {@link #step}.
+ * Passes the addresses and keys of agents on to the sites that need them. An address goes either to
+ * the region's peers, or as a directive to all sites (broadcast). Only changes are sent, with a
+ * rate limit for each region. It reads the directives to learn what earlier owners of the engine
+ * have sent. Thread-safe, if only one thread calls {@link #step}.
  */
 final class AgentAddressPublisher implements RecordHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentAddressPublisher.class);
@@ -38,9 +46,12 @@ final class AgentAddressPublisher implements RecordHandler {
    * The interval between two checks for changed agent addresses. It is short, because a new agent
    * cannot fetch blocks until its address is known.
    */
-  static final Duration STEP = Duration.ofMillis(100);
+  static final Duration STEP = Duration.ofMillis(200);
 
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+
+  /** A peer gets all agents of a region in one record, so larger regions are broadcast. */
+  private static final int MOST_FOR_PEERS = 4;
 
   /**
    * Writes a record to the directives topic, and waits for Kafka's acknowledgement. A null value is
@@ -56,6 +67,10 @@ final class AgentAddressPublisher implements RecordHandler {
   private final Map<QualifiedAgentId, AgentAddress> published = new ConcurrentHashMap<>();
   private final SiteTokenBucket budget = SiteTokenBucket.ofChanges();
   private final Sender sender;
+
+  // The addresses that go only to peers. A region is missing while nothing is known about it.
+  private final Map<RegionId, List<AgentAddress>> forPeers = new HashMap<>();
+  private boolean hasNews;
 
   // The agents that were seen alive since listensSince. The set may be incomplete, because some
   // registrations may not have been read yet.
@@ -101,9 +116,17 @@ final class AgentAddressPublisher implements RecordHandler {
    * @param isInCharge whether this coordinator owns the engine, and Kafka answers
    * @param now the current time, by the clock that {@code agents} uses
    */
-  void step(AgentRegistry agents, boolean isInCharge, Instant now) throws InterruptedException {
+  void step(
+      AgentRegistry agents,
+      Supplier<PeerPlan> planner,
+      PeerPublisher sites,
+      boolean isInCharge,
+      Instant now)
+      throws InterruptedException {
     if (!isInCharge || !hasCaughtUp) {
       seen.clear();
+      forPeers.clear();
+      sites.retain(Set.of(), now);
       listensSince = Optional.empty();
       return;
     }
@@ -112,27 +135,103 @@ final class AgentAddressPublisher implements RecordHandler {
     Set<QualifiedAgentId> names = new HashSet<>(published.keySet());
     agents.all().forEach(agent -> names.add(agent.name()));
     seen.retainAll(names);
+    PeerPlan plan = planner.get();
+    Map<RegionId, Set<RegionId>> peers = plan.peers();
+    Set<RegionId> broadcast = new HashSet<>(plan.wellKnown());
+    Set<RegionId> readers = new HashSet<>();
+    peers.forEach(
+        (region, others) -> {
+          List<AgentRegistered> running =
+              agents.of(region).stream()
+                  .filter(heard -> !isSilent(heard, now))
+                  .map(AgentRegistry.LastRegistration::agent)
+                  .toList();
+          for (AgentRegistered agent : running) {
+            seen.add(agent.name());
+            if (agent.readsPeers().orElse(false)) {
+              readers.add(region);
+            } else {
+              broadcast.addAll(others);
+            }
+          }
+          if (!updateForPeers(agents, region, knowsAll || !running.isEmpty(), now)) {
+            broadcast.add(region);
+          }
+        });
+    forPeers.keySet().retainAll(peers.keySet());
+    sites.retain(readers, now);
+    for (RegionId region : readers) {
+      var list =
+          new ViewMessage.PeerList(
+              List.copyOf(plan.probed().getOrDefault(region, Set.of())),
+              List.copyOf(plan.used().getOrDefault(region, Set.of())),
+              peers.getOrDefault(region, Set.of()).stream()
+                  .filter(peer -> !broadcast.contains(peer))
+                  .toList());
+      sites.publish(region, list, forPeers, now);
+    }
     try {
       for (QualifiedAgentId name : names) {
-        Optional<AgentAddress> wanted =
-            agents
-                .find(name)
-                .filter(heard -> heard.isWithin(TicketVerifier.MOST_VALIDITY, now))
-                .map(
-                    heard ->
-                        new AgentAddress(
-                            address(heard.agent()),
-                            !heard.isWithin(SILENCE, now) && !heard.isAlive(now)));
-        if (wanted.filter(address -> !address.silent()).isPresent()) {
-          seen.add(name);
-        }
         if (knowsAll || seen.contains(name) || agents.isRemoved(name.region())) {
-          publish(name, wanted, now);
+          publish(
+              name,
+              agents
+                  .find(name)
+                  .filter(any -> broadcast.contains(name.region()))
+                  .flatMap(heard -> address(heard, now)),
+              now);
         }
       }
     } catch (IOException e) {
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("address not published");
     }
+  }
+
+  /**
+   * Whether an address for peers has changed since the last call. Call it on the thread of {@link
+   * #step}.
+   */
+  boolean takeNews() {
+    boolean had = hasNews;
+    hasNews = false;
+    return had;
+  }
+
+  /**
+   * Updates the addresses that the region's peers get, or returns false if they must be broadcast.
+   */
+  private boolean updateForPeers(
+      AgentRegistry agents, RegionId region, boolean isKnown, Instant now) {
+    List<AgentRegistry.LastRegistration> all = agents.of(region);
+    List<AgentAddress> wanted =
+        all.stream()
+            .flatMap(heard -> address(heard, now).stream())
+            .sorted(Comparator.comparing(address -> address.agent().agentId()))
+            .toList();
+    // If a store allows only one agent, a second agent looks for the first before it reads its
+    // view.
+    if (wanted.size() > MOST_FOR_PEERS
+        || all.stream().anyMatch(it -> it.agent().storeStatus().singleAgentReason().isPresent())) {
+      return false;
+    }
+    if ((isKnown || forPeers.containsKey(region)) && !wanted.equals(forPeers.get(region))) {
+      List<AgentAddress> before = forPeers.getOrDefault(region, List.of());
+      long bytes = wanted.stream().mapToLong(address -> codec.encode(address).length).sum();
+      boolean isPaid = budget.take("peers of " + region, bytes, now.toEpochMilli());
+      forPeers.put(region, isPaid ? wanted : wanted.stream().filter(before::contains).toList());
+      hasNews |= isPaid && !wanted.isEmpty();
+    }
+    return true;
+  }
+
+  private static boolean isSilent(AgentRegistry.LastRegistration heard, Instant now) {
+    return !heard.isWithin(SILENCE, now) && !heard.isAlive(now);
+  }
+
+  private static Optional<AgentAddress> address(AgentRegistry.LastRegistration heard, Instant now) {
+    return heard.isWithin(TicketVerifier.MOST_VALIDITY, now)
+        ? Optional.of(new AgentAddress(stripped(heard.agent()), isSilent(heard, now)))
+        : Optional.empty();
   }
 
   // Only new addresses are rate-limited. A removal must go out, as it can revoke a stolen key.
@@ -155,7 +254,7 @@ final class AgentAddressPublisher implements RecordHandler {
    * Strips a registration down to the fields that other agents need. The store's size is reduced to
    * a flag that says whether the agent can read its store.
    */
-  private static AgentRegistered address(AgentRegistered agent) {
+  private static AgentRegistered stripped(AgentRegistered agent) {
     return new AgentRegistered(
         agent.agentId(),
         agent.region(),
@@ -178,6 +277,7 @@ final class AgentAddressPublisher implements RecordHandler {
         KeyProtection.DEFAULT,
         Instant.EPOCH,
         Optional.empty(),
-        agent.others());
+        agent.others(),
+        Optional.empty());
   }
 }

@@ -1,28 +1,35 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ClusterStateReplica;
+import io.sealift.coordinator.rules.PeerPlan;
 import io.sealift.coordinator.state.ClockReading;
+import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
-import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -62,6 +69,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private final BackgroundScheduler repeating = new BackgroundScheduler("ticket-key-announcer");
 
   private long intervals;
+  private volatile Consumer<String> onRecreated = topic -> {};
   private volatile BooleanSupplier replaced = () -> false;
 
   private TicketKeyAnnouncer(
@@ -129,10 +137,26 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   private void send(String key, byte @Nullable [] value) throws IOException, InterruptedException {
-    ProducerRecord<String, byte @Nullable []> record =
-        new ProducerRecord<>(Topics.DIRECTIVES, key, value);
+    sendAll(List.of(key), value);
+  }
+
+  // Waits only after the last record, so that the sites fetch few batches instead of each record.
+  private void sendAll(List<String> keys, byte @Nullable [] value)
+      throws IOException, InterruptedException {
     try {
-      producer.get().send(record).get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      List<Future<?>> sent = new ArrayList<>();
+      for (String key : keys) {
+        ProducerRecord<String, byte @Nullable []> record =
+            new ProducerRecord<>(Topics.DIRECTIVES, key, value);
+        Future<?> result = producer.get().send(record);
+        if (result.isDone()) {
+          result.get(); // Without a broker, each further record would block again.
+        }
+        sent.add(result);
+      }
+      for (Future<?> result : sent) {
+        result.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      }
     } catch (ExecutionException | KafkaException e) {
       throw new IOException("cannot publish a directive on " + Topics.DIRECTIVES, e);
     } catch (TimeoutException e) {
@@ -146,6 +170,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   /** Announces the key again if the directives topic was deleted and recreated. */
   public void recreated(String topic) {
     readers.forEach(reader -> reader.recreated(topic));
+    onRecreated.accept(topic);
     if (topic.equals(Topics.DIRECTIVES)) {
       repeating.once(this::announceAgain);
     }
@@ -160,21 +185,31 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   /**
-   * Starts publishing the agents' addresses to all sites, while {@code isInCharge} is true.
+   * Starts publishing the agents' addresses and the sites' peers, while {@code isInCharge} is true.
    *
    * @param clock the clock that {@code agents} uses
+   * @param toSite writes to the topic of a region's view, and returns false if that has failed
    */
-  public void publishAddresses(AgentRegistry agents, Clock clock, BooleanSupplier isInCharge) {
+  public void publishAddresses(
+      LiveAgents agents,
+      ClusterStateReplica view,
+      Clock clock,
+      BooleanSupplier isInCharge,
+      BiPredicate<RegionId, ViewMessage> toSite) {
+    PeerPublisher sites = new PeerPublisher(toSite);
+    onRecreated = sites::recreated;
+    Supplier<PeerPlan> plan = () -> view.read(state -> agents.peers().plan(state, clock.instant()));
     repeating.repeat(
         Duration.ZERO,
         AgentAddressPublisher.STEP,
-        () -> addresses.step(agents, isInCharge.getAsBoolean(), clock.instant()));
+        () -> addresses.step(agents, plan, sites, isInCharge.getAsBoolean(), clock.instant()));
   }
 
   private void repeat() throws InterruptedException {
-    // Announce the key early if another directive has arrived. That directive may be the address of
-    // a new agent, which needs the coordinator's time from the announcement.
-    if (leftovers.takeNews() || ++intervals >= QUIET_INTERVALS) {
+    // Announce the key early after another directive or address, because a new agent needs the
+    // coordinator's time from the announcement.
+    boolean hasNewAddress = addresses.takeNews();
+    if (leftovers.takeNews() || hasNewAddress || ++intervals >= QUIET_INTERVALS) {
       intervals = 0;
       announceAgain();
     }
@@ -195,8 +230,9 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   private void removeLeftovers() throws InterruptedException {
     try {
-      for (String key : leftovers.find()) {
-        send(key, null);
+      List<String> expired = leftovers.find();
+      sendAll(expired, null);
+      for (String key : expired) {
         LOGGER.atInfo().addKeyValue("key", key).log("expired directive removed");
       }
     } catch (IOException e) {

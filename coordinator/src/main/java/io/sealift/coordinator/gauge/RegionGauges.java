@@ -66,7 +66,7 @@ record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdat
 
   private void addLinks(RegionId region, Tags tags, Instant now) {
     long closed =
-        view.regions().stream()
+        agents.links().probedBy(region, now).stream()
             .filter(source -> agents.links().whyClosed(source, region, now).isPresent())
             .count();
     rows.count(MetricNames.LINKS_CLOSED, tags, closed);

@@ -43,8 +43,7 @@ final class ReplicationLagGauges {
     Tags tags() {
       return Tags.of("region", region.value(), "host", host)
           .and("account", version.nameId().account().value())
-          .and("image", version.nameId().name())
-          .and("version", Integer.toString(version.number()));
+          .and("image", version.nameId().name());
     }
   }
 

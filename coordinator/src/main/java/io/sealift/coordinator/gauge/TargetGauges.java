@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.SegmentIndex;
+import io.sealift.model.RegionId;
 import io.sealift.runtime.telemetry.TargetMetricNames;
 import java.time.Instant;
 import java.util.Comparator;
@@ -19,8 +20,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gauges of each running target, for at most 200 targets. An import waits for uploads from its
- * user, so it has no gauges for running and stalled time. Used by one thread at a time.
+ * Gauges of each running target, for at most 200 targets. A target is tagged with its position in
+ * its region, because a tag with the job's id would create new time series for each copy. An import
+ * waits for uploads from its user, so it has no gauges for running and stalled time. Used by one
+ * thread at a time.
  */
 final class TargetGauges {
   private static final int MAX_TARGETS = 200;
@@ -46,15 +49,20 @@ final class TargetGauges {
     List<TargetCopy> running =
         state.work().openTargets().stream()
             .filter(target -> target.state().isRunning())
-            .sorted(Comparator.comparing((TargetCopy target) -> target.state().since()))
+            .sorted(
+                Comparator.comparing((TargetCopy target) -> target.state().since())
+                    .thenComparing(TargetCopy::jobId))
             .limit(MAX_TARGETS)
             .toList();
-    running.forEach(target -> add(state, target, now));
+    Map<RegionId, Integer> positions = new HashMap<>();
+    for (TargetCopy target : running) {
+      add(state, target, positions.merge(target.region(), 1, Integer::sum), now);
+    }
     seen.keySet().retainAll(running.stream().map(TargetCopy::id).toList());
   }
 
-  private void add(ClusterState state, TargetCopy target, Instant now) {
-    Tags tags = Tags.of("job_id", target.jobId().value(), "region", target.region().value());
+  private void add(ClusterState state, TargetCopy target, int position, Instant now) {
+    Tags tags = Tags.of("position", Integer.toString(position), "region", target.region().value());
     TargetProgress done = progress.of(state, target, now);
     SegmentIndex segments = state.segments();
     rows.bytes(TargetMetricNames.SIZE, tags, done.bytesTotal());

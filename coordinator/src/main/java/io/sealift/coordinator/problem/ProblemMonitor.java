@@ -9,6 +9,7 @@ import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.runtime.schedule.BackgroundScheduler;
@@ -104,7 +105,7 @@ public final class ProblemMonitor implements AutoCloseable {
               new ImageChecks(
                   state,
                   (source, target) ->
-                      regions.agents().links().whyClosed(source, target, now).isPresent());
+                      regions.agents().links().expected(source, target, now) == LinkState.CLOSED);
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
           rules

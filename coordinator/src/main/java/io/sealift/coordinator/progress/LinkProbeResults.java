@@ -1,14 +1,14 @@
 package io.sealift.coordinator.progress;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.sealift.coordinator.rules.ProbeTable;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.LinkProbeResult;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
  * The latest results of the connectivity probes between regions. A result is valid only while both
@@ -16,7 +16,9 @@ import java.util.stream.Collectors;
  */
 public final class LinkProbeResults {
   private final LiveAgents agents;
-  private final Map<RegionId, Map<RegionId, LinkProbeResult>> reports = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private final ProbeTable probes = new ProbeTable();
 
   LinkProbeResults(LiveAgents agents) {
     this.agents = agents;
@@ -25,14 +27,9 @@ public final class LinkProbeResults {
   /**
    * Records the results of the connectivity probes that an agent reports. Ignores other messages.
    */
-  public void onAgentMessage(AgentMessage message) {
+  public synchronized void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.LinksProbed probed) {
-      reports.put(
-          probed.region(),
-          probed.links().stream()
-              .collect(
-                  Collectors.toMap(
-                      LinkProbeResult::source, probe -> probe, (first, second) -> first)));
+      probes.put(probed);
     }
   }
 
@@ -40,15 +37,27 @@ public final class LinkProbeResults {
    * Returns the target region's last connectivity probe of the source region, or empty if there is
    * no valid result.
    */
-  public Optional<LinkProbeResult> between(RegionId source, RegionId target, Instant now) {
-    return Optional.ofNullable(reports.get(target))
-        .filter(report -> agents.isAlive(target, now))
-        .map(report -> report.get(source))
-        .filter(
-            probe ->
-                agents.aliveIn(source, now).stream()
-                    .anyMatch(
-                        agent -> agent.certificateSha256().equals(probe.certificateSha256())));
+  public synchronized Optional<LinkProbeResult> between(
+      RegionId source, RegionId target, Instant now) {
+    return probes.between(source, target).filter(probe -> isValid(target, probe, now));
+  }
+
+  /** Returns the regions of which the target has a valid probe. */
+  public synchronized List<RegionId> probedBy(RegionId target, Instant now) {
+    return probes.probedBy(target).stream()
+        .filter(source -> between(source, target, now).isPresent())
+        .toList();
+  }
+
+  /** Predicts whether the target reaches the source; see {@link ProbeTable#expected}. */
+  public synchronized LinkState expected(RegionId source, RegionId target, Instant now) {
+    return probes.expected(source, target, (by, probe) -> isValid(by, probe, now));
+  }
+
+  private boolean isValid(RegionId by, LinkProbeResult probe, Instant now) {
+    return agents.isAlive(by, now)
+        && agents.aliveIn(probe.source(), now).stream()
+            .anyMatch(agent -> agent.certificateSha256().equals(probe.certificateSha256()));
   }
 
   /**
@@ -71,10 +80,8 @@ public final class LinkProbeResults {
    * Whether the region seems reachable: it has a live agent, and either no region has probed it yet
    * or at least one probe has succeeded.
    */
-  public boolean isOpen(RegionId source, Instant now) {
-    List<LinkProbeResult> probes =
-        reports.keySet().stream().flatMap(target -> between(source, target, now).stream()).toList();
+  public synchronized boolean isOpen(RegionId source, Instant now) {
     return agents.isAlive(source, now)
-        && (probes.isEmpty() || probes.stream().anyMatch(probe -> probe.problem().isEmpty()));
+        && probes.ofSource(source, (by, probe) -> isValid(by, probe, now)) != LinkState.CLOSED;
   }
 }

@@ -40,6 +40,8 @@ public final class LiveAgents extends AgentRegistry {
   private final Map<RegionId, Map<String, Claim>> claims = new HashMap<>();
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final LinkProbeResults links = new LinkProbeResults(this);
+  private final PeerPlanner peers = new PeerPlanner();
+  private final RepeatedHostReports hosts = new RepeatedHostReports();
   private final ViewSyncTracker views = new ViewSyncTracker(this);
   private final SiteDiagnosisStore diagnoses = new SiteDiagnosisStore(this);
   private @Nullable Instant firstHeard;
@@ -51,6 +53,14 @@ public final class LiveAgents extends AgentRegistry {
 
   public SiteDiagnosisStore diagnoses() {
     return diagnoses;
+  }
+
+  public PeerPlanner peers() {
+    return peers;
+  }
+
+  public RepeatedHostReports hosts() {
+    return hosts;
   }
 
   public LinkProbeResults links() {

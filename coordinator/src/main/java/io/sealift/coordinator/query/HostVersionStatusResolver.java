@@ -7,7 +7,6 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.HostReportApi.FollowerState;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -15,11 +14,6 @@ import java.util.Optional;
  * Compares the version that a host last reported with the versions of the image that it follows.
  */
 public final class HostVersionStatusResolver {
-  /**
-   * A host counts as silent after this time without a report. It reports once an hour, and a large
-   * import may delay that.
-   */
-  private static final Duration SILENCE = Duration.ofHours(3);
 
   private HostVersionStatusResolver() {}
 
@@ -38,7 +32,9 @@ public final class HostVersionStatusResolver {
   /** Returns the state from the host's last report, even if its site is absent now. */
   public static FollowerState lastKnownState(ClusterState state, FollowingHost host) {
     Instant known = host.knownUntil(state);
-    if (host.report().hasTimer() && host.heardAt().plus(SILENCE).isBefore(known)) {
+    if (host.report().hasTimer()
+        && !host.keepsReporting()
+        && host.heardAt().plus(FollowingHost.SILENCE).isBefore(known)) {
       return FollowerState.SILENT;
     }
     if (hasWithdrawn(state, host)) {

@@ -121,7 +121,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         hosts.isEmpty() ? Optional.empty() : Optional.of(hosts));
   }
 
-  private static List<HostReportApi.FollowerJson> hosts(ImageVersions named) {
+  private List<HostReportApi.FollowerJson> hosts(ImageVersions named) {
     ClusterState state = named.state();
     return FollowingHost.of(state, named.viewer(), named.id()).stream()
         .map(
@@ -133,7 +133,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                     OpenEnum.of(HostVersionStatusResolver.of(state, host)),
                     host.report().version(),
                     host.report().quotedError(),
-                    ClockReading.timeOfDay(state, host.heardAt()),
+                    catalog.agents().hosts().reportedAt(state, host),
                     host.report().program().map(ProgramJson::of)))
         .toList();
   }
@@ -150,7 +150,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         rule,
         policy,
         region -> agents.isAlive(region, now),
-        (source, target) -> agents.links().whyClosed(source, target, now).isPresent(),
+        (source, target) -> agents.links().expected(source, target, now),
         now);
   }
 

@@ -24,11 +24,13 @@ import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WriteProblem;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Builds the REST API's records that describe the agents, store, keys and links of a region. */
 public final class RegionJsonMapper {
@@ -146,21 +148,24 @@ public final class RegionJsonMapper {
         .findFirst();
   }
 
-  /** Returns the links that copies may use between regions with agents, ordered by source. */
+  /** Returns the planned and the probed links between regions with agents, ordered by source. */
   public static List<LinkJson> links(ClusterState state, LiveAgents agents, Instant now) {
-    List<RegionId> running =
-        state.regions().stream().filter(region -> agents.isAlive(region, now)).toList();
-    return running.stream()
-        .flatMap(
-            source ->
-                running.stream()
-                    .filter(
-                        target ->
-                            !target.equals(source) && HubRouting.isDirect(state, source, target))
-                    .map(
-                        target ->
-                            link(source, target, agents.links().between(source, target, now))))
-        .toList();
+    List<LinkJson> links = new ArrayList<>();
+    for (var planned : agents.peers().plan(state, now).probed().entrySet()) {
+      RegionId target = planned.getKey();
+      Stream<RegionId> probed =
+          agents.links().probedBy(target, now).stream()
+              .filter(
+                  source -> !source.equals(target) && HubRouting.isDirect(state, source, target));
+      Stream.concat(planned.getValue().stream(), probed)
+          .distinct()
+          .filter(source -> agents.isAlive(source, now) && agents.isAlive(target, now))
+          .forEach(
+              source ->
+                  links.add(link(source, target, agents.links().between(source, target, now))));
+    }
+    links.sort(Comparator.comparing(LinkJson::source));
+    return links;
   }
 
   private static LinkJson link(RegionId source, RegionId target, Optional<LinkProbeResult> probe) {

@@ -34,10 +34,13 @@ import java.util.stream.Stream;
 /** Validates commands that change accounts, access keys and resource groups. */
 public record AccountCommandValidator(ClusterState state, AccountId caller) {
   /**
-   * The maximum number of access keys per account. Together with {@link #MAX_SCOPE_BYTES}, this
-   * keeps an account small enough for one record of the journal.
+   * The maximum number of access keys per account, without those of joined machines. Together with
+   * {@link #MAX_SCOPE_BYTES}, this keeps an account small enough for one record of the journal.
    */
-  static final int MAX_KEYS = 250;
+  private static final int MAX_KEYS = 250;
+
+  /** The maximum including the keys of joined machines, which are small. */
+  static final int MAX_ALL_KEYS = 1_000;
 
   private static final int MAX_SCOPE_BYTES = 1_000;
   private static final int MAX_DESCRIPTION = 64;
@@ -75,9 +78,14 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
   public CatalogChange addKey(AddAccessKey request) {
     new AccountScopedLookup(state, caller).requireAdministrator();
     Account account = account(request.accountId());
-    if (account.accessKeys().size() >= MAX_KEYS) {
+    int all = account.accessKeys().size();
+    if (all >= MAX_ALL_KEYS
+        || account.accessKeys().stream().filter(key -> key.joinedRegion().isEmpty()).count()
+            >= MAX_KEYS) {
       throw RefusedException.conflict(
-          "accountId", "has %d access keys already; delete one first".formatted(MAX_KEYS));
+          "accountId",
+          "has %d access keys already; delete one first"
+              .formatted(all >= MAX_ALL_KEYS ? all : MAX_KEYS));
     }
     requireNewKey(request.key());
     request.scope().ifPresent(scope -> requireValid(account, scope));

@@ -122,11 +122,11 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
     if (earlier.isPresent()) {
       return CatalogChange.of(earlier.get().id());
     }
-    if (account.accessKeys().size() >= AccountCommandValidator.MAX_KEYS) {
+    if (account.accessKeys().size() >= AccountCommandValidator.MAX_ALL_KEYS) {
       throw unusable(
           account,
           "has %d access keys already; delete one first"
-              .formatted(AccountCommandValidator.MAX_KEYS));
+              .formatted(AccountCommandValidator.MAX_ALL_KEYS));
     }
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
     keys.add(

@@ -24,6 +24,7 @@ import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.Remedy;
@@ -39,8 +40,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -48,14 +50,14 @@ import java.util.stream.Stream;
  * copy cannot start now. The engine executes these plans, and the APIs show the explanations.
  *
  * @param hasAgent whether a region has a running agent
- * @param isClosed whether the link from a source to a target is closed
+ * @param links predicts the state of the link from a source to a target
  */
 public record ReplicationPlanner(
     ImageVersions named,
     ReplicationRule rule,
     CatalogPolicy policy,
     Predicate<RegionId> hasAgent,
-    BiPredicate<RegionId, RegionId> isClosed,
+    BiFunction<RegionId, RegionId, LinkState> links,
     Instant now) {
 
   /**
@@ -268,7 +270,7 @@ public record ReplicationPlanner(
   /**
    * Returns the version's images that the region may copy directly, without a hub in between.
    * Images that the region cannot connect to, or that have sent it data with a wrong digest, are
-   * returned only if there are no others.
+   * returned only if there are no others. Links that are known to be open come first.
    */
   public List<Image> sources(VersionId version, RegionId region) {
     List<Image> allowed =
@@ -277,8 +279,14 @@ public record ReplicationPlanner(
             .toList();
     DigestMismatch.Reporter reporter =
         DigestMismatch.Reporter.ofRegion(named.id().account(), region);
-    List<Image> open = preferred(allowed, image -> !isClosed.test(image.region(), region));
-    return preferred(open, image -> !reporter.distrusts(state(), image));
+    Map<LinkState, List<Image>> byLink =
+        allowed.stream()
+            .collect(Collectors.groupingBy(image -> links.apply(image.region(), region)));
+    List<Image> open =
+        Stream.of(LinkState.OPEN, LinkState.UNKNOWN)
+            .flatMap(link -> byLink.getOrDefault(link, List.of()).stream())
+            .toList();
+    return preferred(open.isEmpty() ? allowed : open, image -> !reporter.distrusts(state(), image));
   }
 
   private static List<Image> preferred(List<Image> all, Predicate<Image> isGood) {

@@ -126,7 +126,10 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
         this::isOwner, region -> agents.isAlive(region, clock.instant()), this::send);
   }
 
-  private boolean send(RegionId region, ViewMessage message) {
+  /**
+   * Writes to the topic of the region's view without waiting. Returns false if that fails at once.
+   */
+  public boolean send(RegionId region, ViewMessage message) {
     AtomicBoolean failed = new AtomicBoolean();
     Callback noted =
         (written, problem) -> {

@@ -5,9 +5,11 @@ import io.sealift.model.AccountId;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.message.StrictJson;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The last report of a host that follows an image.
@@ -15,11 +17,37 @@ import java.util.List;
  * @param account the host's account; the followed name may belong to another account that shares it
  * @param heardAt when the report arrived, in {@code EngineClock}, so that the cluster's downtime
  *     does not make reports look overdue
+ * @param watched true while the host keeps repeating this report. The engine then has the time of
+ *     the last repetition in memory, and {@code heardAt} may be old
  */
 @JsonTypeName("follower")
 public record FollowingHost(
-    ImageNameId nameId, AccountId account, HostReport report, Instant heardAt) implements Entity {
+    ImageNameId nameId,
+    AccountId account,
+    HostReport report,
+    Instant heardAt,
+    Optional<Boolean> watched)
+    implements Entity {
   public static final String KIND = "follower/";
+
+  /**
+   * A host counts as silent after this time without a report. It reports once an hour, and a large
+   * import may delay that.
+   */
+  public static final Duration SILENCE = Duration.ofHours(3);
+
+  public FollowingHost(ImageNameId nameId, AccountId account, HostReport report, Instant heardAt) {
+    this(nameId, account, report, heardAt, Optional.empty());
+  }
+
+  public FollowingHost heard(Instant at, boolean keepsReporting) {
+    return new FollowingHost(
+        nameId, account, report, at, keepsReporting ? Optional.of(true) : Optional.empty());
+  }
+
+  public boolean keepsReporting() {
+    return watched.orElse(false);
+  }
 
   @Override
   public String key() {

@@ -28,6 +28,7 @@ import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import java.util.List;
 import java.util.Map;
@@ -213,5 +214,28 @@ final class HostProblemsTest extends ProblemsFixture {
     assertThat(problem.path("remedy").toString()).doesNotContain("evil");
     assertThat(api.get(ALICE_KEY, "/v1/names").json().at("/names/0/hosts/0/error").asText())
         .isEqualTo(quoted);
+  }
+
+  @Test
+  void aRepeatedReportIsShownButNotAudited() throws Exception {
+    var report =
+        new HostReport(
+            "web", EAST, "pve1", "e", true, Optional.of(2), Optional.empty(), Optional.empty());
+    api.cluster.put(new FollowingHost(WEB, ALICE, report, NOW, Optional.of(true)));
+    engineHasRun(600);
+
+    assertThat(
+            api.send(
+                    ALICE_KEY,
+                    "POST",
+                    "/v1/names/hosts",
+                    StrictJson.mapper().writeValueAsString(report))
+                .status())
+        .isEqualTo(200);
+
+    assertThat(api.audits.records()).isEmpty();
+    assertThat(hosts(ALICE_KEY)).containsExactly("pve1 CURRENT");
+    assertThat(api.get(ALICE_KEY, "/v1/names").json().findValue("reportedAt").asText())
+        .isEqualTo(api.now.toString());
   }
 }

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.progress.RepeatedHostReports;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.RegionId;
@@ -136,5 +138,49 @@ class FollowersTest {
         .contains("without a version");
     web.run(report(NORTH, "host-7", "shorter"));
     web.run(report(SOUTH, "other", error));
+  }
+
+  private FollowingHost host() {
+    return FollowingHost.of(web.cluster.state, ACME).get(0);
+  }
+
+  private boolean isSilentAfter(int minutes) {
+    web.cluster.pass(Duration.ofMinutes(minutes));
+    return !host().keepsReporting();
+  }
+
+  @Test
+  void repeatedReportsChangeNoRecordUntilTheHostFallsSilent() {
+    web.run(report(NORTH, "a", "same"));
+    FollowingHost first = host();
+    RepeatedHostReports repeated = new RepeatedHostReports();
+    for (int hour = 0; hour < 24; hour++) {
+      assertThat(isSilentAfter(60)).isFalse();
+      assertThat(repeated.absorb(web.cluster.state, first, web.cluster.now)).isTrue();
+      repeated
+          .takeBatches(web.cluster.state, web.cluster.now)
+          .forEach(
+              batch ->
+                  web.cluster.done(
+                      Account.FIRST_ADMINISTRATOR, new ImageVersionCommand.HostsHeard(batch)));
+    }
+    assertThat(host()).isSameAs(first);
+
+    assertThat(isSilentAfter(179)).isFalse();
+    assertThat(isSilentAfter(2)).isTrue();
+    assertThat(Duration.between(first.heardAt(), host().heardAt()).toHours()).isEqualTo(24);
+    assertThat(repeated.absorb(web.cluster.state, first, web.cluster.now))
+        .as("its return is a change")
+        .isFalse();
+  }
+
+  @Test
+  void afterATakeoverTheSilenceCountsFromZero() {
+    web.run(report(NORTH, "a", "same"));
+    assertThat(isSilentAfter(170)).isFalse();
+    web.cluster.takeOver(web.cluster.policy);
+
+    assertThat(isSilentAfter(20)).isFalse();
+    assertThat(isSilentAfter(181)).isTrue();
   }
 }

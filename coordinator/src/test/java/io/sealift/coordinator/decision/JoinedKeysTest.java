@@ -175,16 +175,16 @@ class JoinedKeysTest {
   void aDisabledOrFullAccountIsRefusedAndTheTokenStays() {
     assertThat(token("first", Optional.of("shops"))).contains("no such account");
     List<Account.StoredAccessKey> keys =
-        IntStream.range(0, 250)
+        IntStream.range(0, 1000)
             .mapToObj(i -> new Account.StoredAccessKey("ak-" + i, "sealed", true))
             .toList();
     Account shops = owner().withAccountId(new AccountId("shops")).withAccessKeys(keys);
     put(shops);
     token("first", Optional.of("shops"));
-    assertThat(use("first", "first", "")).contains("250 access keys");
+    assertThat(use("first", "first", "")).contains("1000 access keys");
     put(shops.withAccessKeys(List.of()));
     assertThat(use("first", "first", "")).contains("is disabled");
-    put(shops.withAccessKeys(keys.subList(0, 1)));
+    put(shops.withAccessKeys(keys.subList(0, 999)));
     assertThat(use("first", "first", "")).isEmpty();
     assertThat(web.cluster.state.accessKeys().ownerOf("first")).contains(shops.accountId());
   }

@@ -13,6 +13,7 @@ import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,7 +73,7 @@ class SingleSitesTest {
             rule(),
             CatalogPolicy.DEFAULTS,
             any -> true,
-            (from, to) -> false,
+            (from, to) -> LinkState.UNKNOWN,
             Instant.EPOCH)
         .absence(TestName.WEB.version(number), WEST)
         .orElseThrow()

@@ -34,6 +34,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.message.CopyRequest;
@@ -312,7 +313,7 @@ final class TestName {
             versions.rule().orElseThrow(),
             cluster.policy.catalog(),
             any -> !down.contains(any),
-            (source, target) -> false,
+            (source, target) -> LinkState.UNKNOWN,
             cluster.now);
     ReplicationPlanner.Blocked blocked =
         (ReplicationPlanner.Blocked) copies.status(WEB.version(number), region);

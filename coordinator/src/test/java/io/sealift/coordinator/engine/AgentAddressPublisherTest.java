@@ -3,6 +3,7 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.rules.PeerPlan;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -14,6 +15,8 @@ import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +30,13 @@ class AgentAddressPublisherTest {
   private final List<ConsumerRecord<String, byte[]>> topic = new ArrayList<>();
   private AgentAddressPublisher publisher = new AgentAddressPublisher(this::send);
   private Instant now = Instant.parse("2026-03-01T12:00:00Z");
+
+  private final PeerPublisher sites = new PeerPublisher((region, message) -> true);
+
+  private PeerPlan plan() {
+    RegionId north = new RegionId("north");
+    return new PeerPlan(Map.of(SHOP, Set.of(north)), Map.of(), Set.of(SHOP, north));
+  }
 
   private void send(String key, byte @Nullable [] value) {
     topic.add(new ConsumerRecord<>(Topics.DIRECTIVES, 0, topic.size(), key, value));
@@ -47,7 +57,7 @@ class AgentAddressPublisherTest {
 
   private void stepAfter(long seconds) throws InterruptedException {
     now = now.plusSeconds(seconds);
-    publisher.step(agents, true, now);
+    publisher.step(agents, this::plan, sites, true, now);
   }
 
   private List<String> sent() throws MessageFormatException {
@@ -81,7 +91,7 @@ class AgentAddressPublisherTest {
   void aStandbySendsNothing() throws Exception {
     register("shop-1", SHOP, 4);
 
-    publisher.step(agents, false, now);
+    publisher.step(agents, this::plan, sites, false, now);
 
     assertThat(topic).isEmpty();
   }

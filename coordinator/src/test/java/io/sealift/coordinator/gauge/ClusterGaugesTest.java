@@ -41,9 +41,11 @@ import io.sealift.runtime.telemetry.SiteMetricNames;
 import io.sealift.runtime.telemetry.TargetMetricNames;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a coordinator tells whoever watches over it. */
@@ -105,21 +107,21 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW, List.of(), List.of());
     gauges.refresh(NOW.plusSeconds(90), List.of(), List.of());
-    assertThat(value(TargetMetricNames.STALLED, "job_id", "j-1")).isEqualTo(90);
-    assertThat(value(TargetMetricNames.RUNNING, "job_id", "j-1")).isEqualTo(90);
-    assertThat(value(TargetMetricNames.SIZE, "job_id", "j-1")).isEqualTo(1000);
-    assertThat(value(TargetMetricNames.SEALED, "job_id", "j-1")).isZero();
+    assertThat(value(TargetMetricNames.STALLED, "position", "1")).isEqualTo(90);
+    assertThat(value(TargetMetricNames.RUNNING, "position", "1")).isEqualTo(90);
+    assertThat(value(TargetMetricNames.SIZE, "position", "1")).isEqualTo(1000);
+    assertThat(value(TargetMetricNames.SEALED, "position", "1")).isZero();
 
     TargetCopy later = target.withState(new TargetState.Committing(NOW.plusSeconds(100)));
     view.apply(later.key(), later);
     gauges.refresh(NOW.plusSeconds(120), List.of(), List.of());
-    assertThat(value(TargetMetricNames.STALLED, "job_id", "j-1")).isZero();
-    assertThat(value(TargetMetricNames.RUNNING, "job_id", "j-1")).isEqualTo(20);
+    assertThat(value(TargetMetricNames.STALLED, "position", "1")).isZero();
+    assertThat(value(TargetMetricNames.RUNNING, "position", "1")).isEqualTo(20);
 
     TargetCopy ended = target.withState(new TargetState.Available(NOW.plusSeconds(130), 0));
     view.apply(ended.key(), ended);
     gauges.refresh(NOW.plusSeconds(130), List.of(), List.of());
-    assertThat(gauge(TargetMetricNames.STALLED, "job_id", "j-1")).isEmpty();
+    assertThat(gauge(TargetMetricNames.STALLED, "position", "1")).isEmpty();
   }
 
   @Test
@@ -134,8 +136,8 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW, List.of(), List.of());
 
-    assertThat(value(TargetMetricNames.SEALED, "job_id", "j-1")).isEqualTo(100);
-    assertThat(value(TargetMetricNames.TRANSFERRED, "job_id", "j-1")).isEqualTo(7);
+    assertThat(value(TargetMetricNames.SEALED, "position", "1")).isEqualTo(100);
+    assertThat(value(TargetMetricNames.TRANSFERRED, "position", "1")).isEqualTo(7);
   }
 
   @Test
@@ -154,15 +156,15 @@ class ClusterGaugesTest {
     progress.accept(sealed(new StageTimes(0, 0, 0, 0, 1500, 0, 0, 0, 250, 0)), NOW);
 
     gauges.refresh(NOW, List.of(), List.of());
-    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "network")).isEqualTo(1.5);
-    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "write")).isEqualTo(0.25);
-    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "queue")).isEqualTo(30);
+    assertThat(value(TargetMetricNames.STAGE, "position", "1", "stage", "network")).isEqualTo(1.5);
+    assertThat(value(TargetMetricNames.STAGE, "position", "1", "stage", "write")).isEqualTo(0.25);
+    assertThat(value(TargetMetricNames.STAGE, "position", "1", "stage", "queue")).isEqualTo(30);
     assertThat(registry.get(TargetMetricNames.STAGE).gauges()).hasSize(11);
 
     TargetCopy ended = target.withState(new TargetState.Available(NOW, 0));
     view.apply(ended.key(), ended);
     gauges.refresh(NOW, List.of(), List.of());
-    assertThat(gauge(TargetMetricNames.STAGE, "job_id", "j-1")).isEmpty();
+    assertThat(gauge(TargetMetricNames.STAGE, "position", "1")).isEmpty();
   }
 
   @Test
@@ -172,8 +174,8 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW.plus(Duration.ofHours(2)), List.of(), List.of());
 
-    assertThat(gauge(TargetMetricNames.STALLED, "job_id", "j-2")).isEmpty();
-    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-2")).isPresent();
+    assertThat(gauge(TargetMetricNames.STALLED, "position", "1")).isEmpty();
+    assertThat(gauge(TargetMetricNames.SIZE, "position", "1")).isPresent();
   }
 
   @Test
@@ -201,7 +203,7 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW, List.of(), List.of());
 
-    assertThat(value(TargetMetricNames.LIMIT, "job_id", "j-3")).isEqualTo(4096);
+    assertThat(value(TargetMetricNames.LIMIT, "position", "1")).isEqualTo(4096);
   }
 
   @Test
@@ -214,8 +216,22 @@ class ClusterGaugesTest {
     gauges.refresh(NOW.plusSeconds(300), List.of(), List.of());
 
     assertThat(registry.get(TargetMetricNames.SIZE).gauges()).hasSize(200);
-    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-n0")).isPresent();
-    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-n249")).isEmpty();
+    assertThat(value(TargetMetricNames.RUNNING, "position", "1")).isEqualTo(300);
+    assertThat(value(TargetMetricNames.RUNNING, "position", "200")).isEqualTo(101);
+  }
+
+  @Test
+  void furtherJobsAddNoTimeSeries() {
+    Set<Object> series = new HashSet<>();
+    for (int i = 0; i < 20; i++) {
+      TargetCopy target = target("j-n" + i, false, new TargetState.Creating(NOW));
+      view.apply(target.key(), target);
+      gauges.refresh(NOW, List.of(), List.of());
+      series.add(registry.get(TargetMetricNames.SIZE).gauge().getId());
+      view.apply(target.key(), null);
+    }
+
+    assertThat(series).hasSize(1);
   }
 
   private static TargetCopy target(String job, boolean imported, TargetState state) {

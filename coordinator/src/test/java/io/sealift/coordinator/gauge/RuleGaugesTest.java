@@ -138,7 +138,7 @@ class RuleGaugesTest {
     return registry.find(SiteMetricNames.VERSION_MISSING).gauges().stream()
         .map(
             gauge ->
-                Stream.of("region", "host", "image", "version")
+                Stream.of("region", "host", "image")
                     .map(gauge.getId()::getTag)
                     .collect(Collectors.joining("/", "", " " + (long) gauge.value())))
         .toList();
@@ -149,7 +149,7 @@ class RuleGaugesTest {
     ImageNameId web = rule("web", Optional.of(KEEP_TWO));
     image(web.version(1), EAST, 900);
     image(web.version(2), EAST, 600);
-    assertThat(missing()).containsExactly("west//web/2 900");
+    assertThat(missing()).containsExactly("west//web 900");
 
     image(web.version(2), WEST, 0);
     assertThat(missing()).isEmpty();
@@ -168,7 +168,7 @@ class RuleGaugesTest {
     host(web, "current", "one", 2);
     host(web, "ahead", "one", 3);
 
-    assertThat(missing()).containsExactlyInAnyOrder("east/old/web/2 600", "east/ahead/web/2 60");
+    assertThat(missing()).containsExactlyInAnyOrder("east/old/web 600", "east/ahead/web 60");
     assertThat(registry.get(SiteMetricNames.HOSTS_BEHIND).tags("region", "east").gauge().value())
         .isEqualTo(2);
   }
@@ -217,6 +217,6 @@ class RuleGaugesTest {
     view.apply(withdrawn.key(), withdrawn);
     view.apply(rolledBack.key(), rolledBack);
 
-    assertThat(missing()).containsExactly("west//web/1 60");
+    assertThat(missing()).containsExactly("west//web 60");
   }
 }

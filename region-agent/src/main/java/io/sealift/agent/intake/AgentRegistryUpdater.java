@@ -10,16 +10,20 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
+import io.sealift.protocol.view.ViewMessage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Keeps the registry of agents up to date from the directives: their addresses, and which regions
- * were removed. It passes every directive on. Thread-safe.
+ * Keeps the registry of agents up to date from the directives (addresses for all sites, and removed
+ * regions) and from the addresses of this site's peers. It passes every directive on. Thread-safe.
  */
 public final class AgentRegistryUpdater implements RecordHandler {
   /** How often {@link #refresh} must be called to keep running agents marked as live. */
@@ -28,6 +32,9 @@ public final class AgentRegistryUpdater implements RecordHandler {
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
 
   private final Map<QualifiedAgentId, AgentRegistered> running = new HashMap<>();
+  private final Set<QualifiedAgentId> broadcast = new HashSet<>();
+  private final Map<RegionId, List<AgentAddress>> ofPeers = new HashMap<>();
+  private Set<RegionId> peers = Set.of();
   private final AgentRegistry agents;
   private final InstantSource steady;
   private final RecordAgeEstimator age;
@@ -53,7 +60,8 @@ public final class AgentRegistryUpdater implements RecordHandler {
 
   @Override
   public synchronized void recordsLost(String topic) {
-    running.clear();
+    running.keySet().removeAll(broadcast);
+    broadcast.clear();
     age.recreated(topic);
     next.recordsLost(topic);
   }
@@ -67,11 +75,11 @@ public final class AgentRegistryUpdater implements RecordHandler {
         agents.added(region, steady.instant().minus(age.of(record)));
       } else {
         agents.removed(region);
+        ofPeers.remove(region);
         running.keySet().removeIf(agent -> agent.region().equals(region));
       }
     } else if (record.value() == null) {
-      AgentAddress.agentOf(key).ifPresent(running::remove);
-      AgentAddress.agentOf(key).ifPresent(agents::left);
+      AgentAddress.agentOf(key).ifPresent(this::endBroadcast);
     }
     next.handle(record);
   }
@@ -81,11 +89,51 @@ public final class AgentRegistryUpdater implements RecordHandler {
    */
   public synchronized void onDirective(DirectiveMessage message) {
     if (message instanceof AgentAddress address) {
-      AgentRegistered agent = address.agent();
-      running.compute(agent.name(), (name, before) -> address.silent() ? null : agent);
-      agents.recordRegistration(
-          agent, steady.instant().minus(address.silent() ? SILENCE : Duration.ZERO));
+      broadcast.add(address.agent().name());
+      add(address);
     }
+  }
+
+  /** Updates the registry if the message is about the site's peers. Ignores other messages. */
+  public synchronized void onViewMessage(ViewMessage message) {
+    if (message instanceof ViewMessage.PeerAddresses peer) {
+      ofPeers.put(peer.region(), peer.agents());
+      update(peer.region());
+    } else if (message instanceof ViewMessage.PeerList list) {
+      peers = Set.copyOf(list.addressed());
+      ofPeers.keySet().forEach(this::update);
+    }
+  }
+
+  private void endBroadcast(QualifiedAgentId name) {
+    broadcast.remove(name);
+    running.remove(name);
+    update(name.region());
+  }
+
+  // An address can move between the two topics, whose records arrive in any order. So an agent is
+  // removed only if neither topic has it.
+  private void update(RegionId region) {
+    Set<QualifiedAgentId> gone = new HashSet<>();
+    agents.of(region).forEach(known -> gone.add(known.agent().name()));
+    if (peers.contains(region)) {
+      for (AgentAddress address : ofPeers.getOrDefault(region, List.of())) {
+        gone.remove(address.agent().name());
+        if (!broadcast.contains(address.agent().name())) {
+          add(address);
+        }
+      }
+    }
+    gone.removeAll(broadcast);
+    gone.forEach(running::remove);
+    gone.forEach(agents::left);
+  }
+
+  private void add(AgentAddress address) {
+    AgentRegistered agent = address.agent();
+    running.compute(agent.name(), (name, before) -> address.silent() ? null : agent);
+    agents.recordRegistration(
+        agent, steady.instant().minus(address.silent() ? SILENCE : Duration.ZERO));
   }
 
   /**

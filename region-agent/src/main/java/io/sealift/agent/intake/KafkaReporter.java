@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,6 +50,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private final JsonMessageCodec<AgentMessage> agents = JsonMessageCodec.of(AgentMessage.class);
   private final BlockingQueue<ReportMessage> damage = new LinkedBlockingQueue<>(MAX_DAMAGE_REPORTS);
   private final Set<String> failingTopics = ConcurrentHashMap.newKeySet();
+  private final AtomicLong losses = new AtomicLong();
   private final IdleState pace;
   private final String reportsTopic;
   private final String agentsTopic;
@@ -145,9 +147,15 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     replace("claim/" + claim.agentId(), claim);
   }
 
+  /** Returns how many records have been lost, so that a sender of changes knows when to repeat. */
+  public long losses() {
+    return losses.get();
+  }
+
   /** Publishes the results of the region's link probes, which replace the previous results. */
   public void report(AgentMessage.LinksProbed links) {
-    replace("links/" + links.region(), links);
+    sendAndForget(
+        new ProducerRecord<>(agentsTopic, "links/" + links.region(), agents.encode(links)));
   }
 
   /**
@@ -229,6 +237,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
       failingTopics.remove(topic);
       return;
     }
+    losses.incrementAndGet();
     pace.wake();
     if (failingTopics.add(topic)) {
       LOGGER.atWarn().addKeyValue("topic", topic).setCause(problem).log("report lost");

@@ -6,7 +6,9 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.LinkProbeResult;
+import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,27 +22,35 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests the network links to the regions that this region fetches from. A newly seen agent is
- * probed at once, and a link in use every 30 seconds. Other links are probed rarely, because a
- * probe costs both sides traffic. Only one agent per region sends probes, to at most three agents
- * of each other region. Probes run in a thread pool, because an unreachable port takes seconds.
+ * Tests the network links from the regions that the coordinator names. A newly seen agent is probed
+ * at once, and so is one to which a request has failed. Otherwise probes are rare, because each
+ * costs both sides traffic. Only one agent per region sends probes, to at most three agents of each
+ * other region. Probes run in a thread pool, because an unreachable port takes seconds.
  */
 public final class LinkProbeScheduler implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(2);
-  private static final Duration AFTER_PROBLEM = Duration.ofSeconds(10);
   private static final Duration UNUSED = Duration.ofDays(1);
   private static final int AGENTS_TRIED = 3;
   private static final int THREADS = 16;
 
-  private record Result(LinkProbeResult probe, Instant at) {}
+  /** A report lists all links, so this pause for each link caps the traffic of long reports. */
+  private static final Duration REPORT_PAUSE = Duration.ofMillis(50);
+
+  /** The factor by which a link's rate must change to be worth a report. */
+  private static final double RATE_CHANGE = 1.5;
+
+  private record Result(LinkProbeResult probe, Instant at, int failures) {}
 
   private final QualifiedAgentId own;
   private final SourceAgentSelector sources;
@@ -62,12 +72,17 @@ public final class LinkProbeScheduler implements AutoCloseable {
             return thread;
           },
           new ThreadPoolExecutor.DiscardPolicy());
-  private List<Object> reported = List.of();
+  private final AtomicBoolean isReportWanted = new AtomicBoolean(true);
+  private volatile Optional<ViewMessage.PeerList> peers = Optional.empty();
+  private List<LinkProbeResult> reported = List.of();
+  private Instant reportedAt = Instant.MIN;
+  private long knownLosses;
 
   /**
    * Creates the scheduler, which is idle until {@link #start}.
    *
-   * @param isNeeded whether the link from a region should be probed
+   * @param isNeeded whether the link from a region should be probed, until a coordinator sends a
+   *     list of peers
    * @param rates how fast this agent last received from a region
    */
   public LinkProbeScheduler(
@@ -83,14 +98,31 @@ public final class LinkProbeScheduler implements AutoCloseable {
   }
 
   /**
-   * Starts probing. The results are reported when they change, and also every 30 seconds, so that a
-   * coordinator that has just taken over learns them.
+   * Applies a list of peers, and ignores other messages. Each list triggers a report, because its
+   * sender may have just taken over the engine.
    */
-  public void start(Consumer<AgentMessage.LinksProbed> reporter, BooleanSupplier isResting) {
+  public void onMessage(ViewMessage message) {
+    if (message instanceof ViewMessage.PeerList list) {
+      peers = Optional.of(list);
+      isReportWanted.set(true);
+    }
+  }
+
+  /**
+   * Starts probing. The results are reported when they change.
+   *
+   * @param losses counts the records that did not reach Kafka; each loss repeats the report
+   */
+  public void start(
+      Consumer<AgentMessage.LinksProbed> reporter, BooleanSupplier isResting, LongSupplier losses) {
     timer.repeat(
         CHECK,
         CHECK,
         () -> {
+          if (knownLosses != losses.getAsLong()) {
+            knownLosses = losses.getAsLong();
+            isReportWanted.set(true);
+          }
           boolean rests = isResting.getAsBoolean();
           check(agent -> PortProbe.of(agent, !rests || hasBadBlockPort(agent)), threads, rests)
               .ifPresent(reporter);
@@ -116,11 +148,13 @@ public final class LinkProbeScheduler implements AutoCloseable {
       Function<AgentRegistered, LinkProbeResult> probe, Executor executor, boolean isResting) {
     if (!sources.hasLowestId(own)) {
       results.clear();
+      isReportWanted.set(true);
       return Optional.empty();
     }
     Map<RegionId, List<AgentRegistered>> needed = new TreeMap<>();
-    sources.agents().regions().stream()
-        .filter(isNeeded)
+    peers
+        .map(ViewMessage.PeerList::probed)
+        .orElseGet(() -> sources.agents().regions().stream().filter(isNeeded).toList())
         .forEach(region -> needed.put(region, sources.candidates(region)));
     needed.values().removeIf(List::isEmpty);
     results.keySet().retainAll(needed.keySet());
@@ -135,10 +169,35 @@ public final class LinkProbeScheduler implements AutoCloseable {
         results.values().stream()
             .map(result -> result.probe().with(rates.apply(result.probe().source())))
             .toList();
-    List<Object> before = reported;
-    reported = List.of(links, sources.clock().millis() / LinkProbeResult.INTERVAL.toMillis());
-    var report = new AgentMessage.LinksProbed(own.agentId(), own.region(), links);
-    return reported.equals(before) ? Optional.empty() : Optional.of(report);
+    Instant now = sources.clock().instant();
+    if (reportedAt.plus(REPORT_PAUSE.multipliedBy(links.size())).isAfter(now)) {
+      return Optional.empty();
+    }
+    // A coordinator of 0.1.0 sends no peers, so it depends on repetitions after a takeover.
+    Duration repeat = isResting ? AgentMessage.RESTING_REPEAT : LinkProbeResult.INTERVAL;
+    boolean isRepeated = peers.isEmpty() && !reportedAt.plus(repeat).isAfter(now);
+    if (!isReportWanted.getAndSet(false) && !isRepeated && isReported(links)) {
+      return Optional.empty();
+    }
+    reported = links;
+    reportedAt = now;
+    return Optional.of(new AgentMessage.LinksProbed(own.agentId(), own.region(), links));
+  }
+
+  private boolean isReported(List<LinkProbeResult> links) {
+    return links.size() == reported.size()
+        && IntStream.range(0, links.size()).allMatch(i -> isAlike(links.get(i), reported.get(i)));
+  }
+
+  // The round-trip time is ignored, because it differs at each probe.
+  private static boolean isAlike(LinkProbeResult one, LinkProbeResult other) {
+    long rate = one.bytesPerSecond().orElse(0L);
+    long otherRate = other.bytesPerSecond().orElse(0L);
+    return one.source().equals(other.source())
+        && one.certificateSha256().equals(other.certificateSha256())
+        && one.address().equals(other.address())
+        && one.problem().equals(other.problem())
+        && Math.max(rate, otherRate) <= RATE_CHANGE * Math.min(rate, otherRate);
   }
 
   private boolean isDue(@Nullable Result last, List<AgentRegistered> agents, boolean isResting) {
@@ -148,18 +207,19 @@ public final class LinkProbeScheduler implements AutoCloseable {
                 agent ->
                     agent.certificateSha256().equals(last.probe().certificateSha256())
                         && agent.controlEndpoint().host().equals(last.probe().address().host()))
-        || !last.at().plus(interval(last.probe(), isResting)).isAfter(sources.clock().instant());
+        || !last.at().plus(interval(last, isResting)).isAfter(sources.clock().instant());
   }
 
-  private Duration interval(LinkProbeResult last, boolean isResting) {
-    if (last.problem().isPresent()) {
-      return isResting ? AgentMessage.RESTING_REPEAT : AFTER_PROBLEM;
+  private Duration interval(Result last, boolean isResting) {
+    RegionId source = last.probe().source();
+    if (last.probe().problem().isPresent()) {
+      boolean isUsed = peers.map(list -> list.used().contains(source)).orElse(true);
+      return isResting
+          ? AgentMessage.RESTING_REPEAT
+          : Backoff.PROBE.after(isUsed ? 1 : last.failures());
     }
-    // Also count the link as used if its source has no live agent: a failed request over this
-    // link may have marked the agents as down.
-    boolean isUsed =
-        rates.apply(last.source()).isPresent() || sources.live(last.source()).isEmpty();
-    return isUsed && !isResting ? LinkProbeResult.INTERVAL : UNUSED;
+    // A failed request marks the source's agents as down. Copies that succeed need no probe.
+    return sources.live(source).isEmpty() && !isResting ? LinkProbeResult.INTERVAL : UNUSED;
   }
 
   private void probe(
@@ -170,11 +230,12 @@ public final class LinkProbeScheduler implements AutoCloseable {
       LinkProbeResult first = probe.apply(agents.get(0));
       Stream<LinkProbeResult> others =
           agents.stream().limit(first.problem().isEmpty() ? 0 : AGENTS_TRIED).skip(1).map(probe);
+      LinkProbeResult best =
+          others.filter(other -> other.problem().isEmpty()).findFirst().orElse(first);
+      int before = Optional.ofNullable(results.get(region)).map(Result::failures).orElse(0);
       results.put(
           region,
-          new Result(
-              others.filter(other -> other.problem().isEmpty()).findFirst().orElse(first),
-              sources.clock().instant()));
+          new Result(best, sources.clock().instant(), best.problem().isEmpty() ? 0 : before + 1));
     } finally {
       running.remove(region);
     }

@@ -16,8 +16,10 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.view.ViewMessage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,7 @@ class AgentRegistryUpdaterTest {
           StoreStatus.directory(""),
           KeyProtection.DEFAULT,
           Instant.EPOCH,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
 
@@ -102,5 +105,34 @@ class AgentRegistryUpdaterTest {
     refreshAfter(Duration.ofSeconds(1));
 
     assertThat(agents.all()).isEmpty();
+  }
+
+  private void peers(RegionId... regions) {
+    listener.onViewMessage(
+        new ViewMessage.PeerAddresses(NORTH, List.of(new AgentAddress(agent, false))));
+    listener.onViewMessage(new ViewMessage.PeerList(List.of(), List.of(), List.of(regions)));
+    refreshAfter(Duration.ofHours(1));
+  }
+
+  @Test
+  void thePeersAddressCountsOnlyWhileTheListNamesIt() {
+    peers(NORTH);
+    assertThat(sources.live(NORTH)).containsExactly(agent);
+
+    peers();
+    assertThat(agents.all()).isEmpty();
+  }
+
+  @Test
+  void anAddressStaysWhileEitherTopicHasIt() {
+    AgentAddress address = new AgentAddress(agent, false);
+    listener.onDirective(address);
+    peers();
+    assertThat(sources.live(NORTH)).containsExactly(agent);
+
+    peers(NORTH);
+    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, address.key(), null));
+    refreshAfter(Duration.ofHours(1));
+    assertThat(sources.live(NORTH)).containsExactly(agent);
   }
 }

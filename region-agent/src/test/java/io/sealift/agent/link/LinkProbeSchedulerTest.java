@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.model.AgentId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
@@ -16,10 +18,12 @@ import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.protocol.view.ViewMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +36,7 @@ class LinkProbeSchedulerTest {
   private final List<AgentRegistered> probed = new ArrayList<>();
   private Instant now = Instant.EPOCH;
   private boolean isResting;
+  private int reports;
   private Optional<Long> rate = Optional.of(1L);
 
   private AgentRegistered heard(RegionId region, int number, int port) {
@@ -58,6 +63,7 @@ class LinkProbeSchedulerTest {
             StoreStatus.directory("/store"),
             KeyProtection.DEFAULT,
             now,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent, now);
@@ -101,7 +107,7 @@ class LinkProbeSchedulerTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 100})
   void anOpenLinkCostsTheSameWithAnyNumberOfAgents(int count) {
-    assertThat(probesOf(count, Optional.empty())).isEqualTo(2);
+    assertThat(probesOf(count, Optional.empty())).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -144,5 +150,96 @@ class LinkProbeSchedulerTest {
 
     assertThat(probe.address()).hasToString("127.0.0.1:1");
     assertThat(probe.problem()).contains(new UntrustedText("connection refused"));
+  }
+
+  private LinkProbeScheduler amongThirty() {
+    return new LinkProbeScheduler(
+        heard(SOUTH, 0, 1).name(),
+        new SourceAgentSelector(agents, () -> now),
+        region -> !region.equals(SOUTH),
+        region -> rate);
+  }
+
+  private LinkProbeScheduler withNorthAsPeer(RegionId... used) {
+    LinkProbeScheduler probes = amongThirty();
+    probes.onMessage(new ViewMessage.PeerList(List.of(NORTH), List.of(used), List.of()));
+    return probes;
+  }
+
+  /** Runs a busy site, to which each probe reports another round-trip time. */
+  private void run(LinkProbeScheduler probes, int seconds, boolean isOpen) {
+    for (int second = 0; second < seconds; second += 2) {
+      heard(NORTH, 0, 1);
+      IntStream.range(0, 29).forEach(i -> heard(new RegionId("shop-" + i), 0, 1));
+      check(probes, isOpen);
+    }
+  }
+
+  private void check(LinkProbeScheduler probes, boolean isOpen) {
+    Optional<UntrustedText> problem =
+        isOpen ? Optional.empty() : Optional.of(new UntrustedText("no answer"));
+    probes
+        .check(
+            agent -> {
+              probed.add(agent);
+              return new LinkProbeResult(
+                  agent.region(),
+                  agent.certificateSha256(),
+                  agent.blockEndpoint(),
+                  problem,
+                  probed.size(),
+                  Optional.empty());
+            },
+            Runnable::run,
+            false)
+        .ifPresent(report -> reports++);
+    now = now.plusSeconds(2);
+  }
+
+  @Test
+  void withAnOldCoordinatorAllRegionsAreProbedAndReportsRepeat() {
+    run(amongThirty(), 120, false);
+
+    assertThat(probed).hasSize(360);
+    assertThat(reports).isEqualTo(4);
+  }
+
+  @Test
+  void aClosedLinkBacksOffUnlessCopiesUseIt() {
+    run(withNorthAsPeer(), 600, false);
+    assertThat(probed).hasSize(6);
+    assertThat(reports).isEqualTo(1);
+
+    probed.clear();
+    run(withNorthAsPeer(NORTH), 600, false);
+    assertThat(probed).hasSize(60);
+  }
+
+  @Test
+  void anOpenLinkIsProbedAgainOnlyAfterAFailedRequest() {
+    LinkProbeScheduler probes = withNorthAsPeer(NORTH);
+    run(probes, 120, true);
+    assertThat(probed).hasSize(1);
+
+    new SourceAgentSelector(agents, () -> now.minusMillis(1))
+        .failed(
+            probed.get(0).name(),
+            new FailureException(FailureCode.SOURCE_UNREACHABLE, "no answer"));
+    check(probes, false);
+    assertThat(reports).isEqualTo(2);
+  }
+
+  @Test
+  void onlyALargeChangeOfTheRateOrAListOfPeersIsAnswered() {
+    LinkProbeScheduler probes = withNorthAsPeer(NORTH);
+    for (long measured : List.of(100L, 120L, 90L, 200L)) {
+      rate = Optional.of(measured);
+      run(probes, 60, true);
+    }
+    assertThat(reports).isEqualTo(2);
+
+    probes.onMessage(new ViewMessage.PeerList(List.of(NORTH), List.of(NORTH), List.of()));
+    run(probes, 60, true);
+    assertThat(reports).isEqualTo(3);
   }
 }

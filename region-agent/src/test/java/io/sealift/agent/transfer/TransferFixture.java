@@ -139,6 +139,7 @@ final class TransferFixture implements AutoCloseable {
         KeyProtection.DEFAULT,
         clock.instant(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -30,7 +30,6 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.RefusedException;
@@ -75,8 +74,6 @@ public record ImageNamesResource(ImageNameReader names) {
         .post(VersionApi.UNPIN_VERSION, changeVersion(VersionAction.UNPIN))
         .post(VersionApi.SIGN_VERSION, this::signVersion)
         .post(VersionApi.DELETE_VERSIONS, this::deleteVersions)
-        .forViewersToo(HostReportApi.REPORT_HOST, this::reportHost)
-        .forViewersToo(HostReportApi.REMOVE_HOST, this::removeHost)
         .get(VersionApi.LOOK_UP_IMAGE, this::lookUpImage, ImageLookup.class);
   }
 
@@ -317,26 +314,6 @@ public record ImageNamesResource(ImageNameReader names) {
         count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
   }
 
-  /** Records which version a host's VM template has, or why the host failed to update it. */
-  private CompletionStage<Response> reportHost(RestCall call) {
-    HostReportApi.HostReport body = call.body(HostReportApi.HostReport.class);
-    requireScope(call, body.image(), body.region());
-    return call.send(new ImageVersionCommand.ReportHost(body), name -> Response.empty());
-  }
-
-  /** Removes a host from the hosts that follow an image name. Its next report adds it again. */
-  private CompletionStage<Response> removeHost(RestCall call) {
-    HostReportApi.HostRemoval body = call.body(HostReportApi.HostRemoval.class);
-    requireScope(call, body.image(), body.region());
-    return call.send(new ImageVersionCommand.RemoveHost(body), name -> Response.empty());
-  }
-
-  private static void requireScope(RestCall call, String image, RegionId region) {
-    call.audit().addIds("region", region.value());
-    AccessKeyRestrictions.requireRegion(call.identity(), region.value());
-    var unused = call.read(state -> reference(state, call, image));
-  }
-
   /** Resolves a reference such as {@code web} or {@code web:7} to an image. */
   private Response lookUpImage(RestCall call) {
     ImageLookup query = call.query(ImageLookup.class);
@@ -356,7 +333,7 @@ public record ImageNamesResource(ImageNameReader names) {
     return Response.ok(found);
   }
 
-  private static ImageReference reference(ClusterState state, RestCall call, String text) {
+  static ImageReference reference(ClusterState state, RestCall call, String text) {
     CallerIdentity caller = call.identity();
     return ImageReference.find(state, call.account(), text)
         .filter(

@@ -68,7 +68,10 @@ public record RegionsResource(
         : identity.account()::equals;
   }
 
-  /** Lists the network links between regions, and whether each one works. */
+  /**
+   * Lists the network links between regions, and whether each one works. With more than four
+   * regions, it lists only the links of the head office, of hubs and of recent copies.
+   */
   private Response listLinks(RestCall call) {
     return Response.ok(
         new LinksJson(

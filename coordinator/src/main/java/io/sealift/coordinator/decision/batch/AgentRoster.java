@@ -1,13 +1,14 @@
 package io.sealift.coordinator.decision.batch;
 
+import io.sealift.coordinator.rules.ProbeTable;
 import io.sealift.coordinator.state.index.TimestampedId;
 import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
-import io.sealift.protocol.message.LinkProbeResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +87,7 @@ public final class AgentRoster {
   private final Map<RegionId, RegionAgents> regions = new HashMap<>();
   private final Set<RegionId> withAgents = new TreeSet<>();
   private final Map<RegionId, ContactPeriod> contacts = new HashMap<>();
-  private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
+  private final ProbeTable probes = new ProbeTable();
 
   /**
    * Returns the regions that have agents. After a region loses its last agent, one more call still
@@ -150,17 +150,19 @@ public final class AgentRoster {
   }
 
   public void probed(AgentMessage.LinksProbed report) {
-    closed.put(
-        report.region(),
-        report.links().stream()
-            .filter(link -> link.problem().isPresent())
-            .map(LinkProbeResult::source)
-            .collect(Collectors.toSet()));
+    probes.put(report);
   }
 
-  /** Whether the last connection test from the target region to the source region has failed. */
+  /**
+   * Predicts whether the target reaches the source. The probes of absent regions still count,
+   * because other sources matter most while the head office's agent is absent.
+   */
+  public LinkState link(RegionId source, RegionId target) {
+    return probes.expected(source, target, (by, probe) -> true);
+  }
+
   public boolean isLinkDown(RegionId source, RegionId target) {
-    return closed.getOrDefault(target, Set.of()).contains(source);
+    return link(source, target) == LinkState.CLOSED;
   }
 
   public void left(QualifiedAgentId agent) {

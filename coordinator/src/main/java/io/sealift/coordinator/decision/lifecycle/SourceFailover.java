@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.message.TransferMode;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +80,8 @@ public record SourceFailover(DecisionContext context) implements Decider {
 
   /**
    * Returns the possible sources of a disk, the best first. It prefers, in this order: a region
-   * with agents, a route that bypasses no hub, the target's own region, the oldest copy.
+   * with agents, a route that bypasses no hub, the target's own region, a link known to be open,
+   * the oldest copy.
    */
   private List<Snapshot> candidates(TargetCopy target, SnapshotId id) {
     RegionId to = target.region();
@@ -97,6 +99,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
             Comparator.<Snapshot, Boolean>comparing(copy -> !hasAgent(copy.region()))
                 .thenComparing(copy -> !HubRouting.isDirect(state(), copy.region(), to))
                 .thenComparing(copy -> !copy.region().equals(to))
+                .thenComparing(copy -> roster().link(copy.region(), to) != LinkState.OPEN)
                 .thenComparing(Snapshot::createdAt))
         .toList();
   }

@@ -24,6 +24,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.schedule.Backoff;
@@ -192,7 +193,9 @@ public record RepairDecider(DecisionContext context) implements Decider {
             Comparator.<Snapshot, Boolean>comparing(source -> !hasAgent(source.region()))
                 .thenComparing(source -> roster().isLinkDown(source.region(), broken.region()))
                 .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
-                .thenComparing(source -> !source.region().equals(broken.region())));
+                .thenComparing(source -> !source.region().equals(broken.region()))
+                .thenComparing(
+                    source -> roster().link(source.region(), broken.region()) != LinkState.OPEN));
   }
 
   private Stream<Snapshot> sources(

@@ -62,7 +62,7 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
               "HOST");
     }
     requireRoom(follower);
-    changes().put(follower);
+    changes().put(follower.heard(engineTime(), report.hasTimer()));
     return nameId.name();
   }
 

@@ -67,7 +67,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     ReplicationRule rule = named.rule().get();
     ReplicationPlanner copies =
         new ReplicationPlanner(
-            named, rule, policy().catalog(), this::hasAgent, roster()::isLinkDown, now());
+            named, rule, policy().catalog(), this::hasAgent, roster()::link, now());
     VersionReleaseDecider releases = new VersionReleaseDecider(context, named);
     noteLongAbsences(rule);
     boolean moves = true;
@@ -155,12 +155,15 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Switches a rule's copy to another source if its source region is absent. The segments copied so
-   * far are kept.
+   * Switches a rule's copy to another source if its source region is absent, or if an earlier
+   * switch has led to a closed link. The segments copied so far are kept.
    */
   private void leaveAbsentSource(ReplicationPlanner copies, Image image, TargetCopy target) {
+    boolean isClosed =
+        target.hubCopy().isPresent()
+            && roster().isLinkDown(target.hop().orElseThrow().via(), image.region());
     if (isOfRule(image)
-        && hasAbsentSource(image, target)
+        && (isClosed || hasAbsentSource(image, target))
         && copies.sources(image.version(), image.region()).stream()
             .anyMatch(
                 source ->

@@ -63,6 +63,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       return new HostReportDecider(context, account).note(report.report());
     } else if (command instanceof ImageVersionCommand.RemoveHost remove) {
       return new HostReportDecider(context, account).remove(remove.host());
+    } else if (command instanceof ImageVersionCommand.HostsHeard) {
+      return "hosts"; // EngineDecider keeps these times in memory.
     }
     return delete((ImageVersionCommand.DeleteVersions) command);
   }

@@ -59,7 +59,7 @@ class ComposeDashboardsIT {
         .call(
             HostReportApi.REPORT_HOST,
             StrictJson.mapper().convertValue(host, HostReportApi.HostReport.class));
-    List<String> silent = new ArrayList<>(queries(jobId));
+    List<String> silent = new ArrayList<>(queries());
     Awaitility.await()
         .atMost(ComposeCluster.TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
@@ -115,8 +115,8 @@ class ComposeDashboardsIT {
     }
   }
 
-  /** What every panel asks for, of a job and one of its regions. */
-  private static List<String> queries(String jobId) throws IOException {
+  /** What every panel asks for, of a region with a running copy. */
+  private static List<String> queries() throws IOException {
     List<String> queries = new ArrayList<>();
     for (Path dashboard : ObservabilityFiles.dashboards()) {
       ObservabilityFiles.queries(dashboard).stream()
@@ -126,7 +126,7 @@ class ComposeDashboardsIT {
           .map(query -> query.replaceFirst(" > 0$", ""))
           // No alert fires, so this query must only be valid.
           .map(query -> query.contains("ALERTS") ? query + " or vector(0)" : query)
-          .map(query -> query.replace("$job_id", jobId).replace("$region", "south"))
+          .map(query -> query.replace("$region", "south"))
           .forEach(queries::add);
     }
     return queries;

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -253,6 +254,7 @@ class IdleSiteIT {
     simulated.add(reporter);
     AgentRegistered agent =
         real.withRegion(region)
+            .withReadsPeers(Optional.of(true))
             .withAgentId(AgentId.of(region, 1))
             .withControlEndpoint(
                 number % 2 == 0

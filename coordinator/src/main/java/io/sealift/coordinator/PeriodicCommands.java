@@ -1,0 +1,50 @@
+package io.sealift.coordinator;
+
+import io.sealift.coordinator.account.AccessKeyUseTracker;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.progress.RepeatedHostReports;
+import io.sealift.coordinator.query.ClusterStateReplica;
+import io.sealift.coordinator.state.Account;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.telemetry.TraceParentFactory;
+import java.time.InstantSource;
+import java.util.Map;
+
+/** Passes to the engine, in batches, the facts that are too frequent for a command each. */
+final class PeriodicCommands {
+  private PeriodicCommands() {}
+
+  /** Starts to send the commands, until the caller closes the result. */
+  static BackgroundScheduler start(
+      ClusterStateReplica view,
+      CommandSender sender,
+      AccessKeyUseTracker keys,
+      RepeatedHostReports hosts,
+      InstantSource clock) {
+    BackgroundScheduler timer = new BackgroundScheduler("periodic-commands");
+    timer.repeat(
+        AccessKeyUseTracker.INTERVAL, AccessKeyUseTracker.INTERVAL, () -> keys.flush(view, sender));
+    timer.repeat(
+        RepeatedHostReports.INTERVAL,
+        RepeatedHostReports.INTERVAL,
+        () -> {
+          for (Map<String, Long> batch :
+              view.read(state -> hosts.takeBatches(state, clock.instant()))) {
+            var unused =
+                sender
+                    .send(
+                        Account.FIRST_ADMINISTRATOR,
+                        new TraceParentFactory().begin(),
+                        new ImageVersionCommand.HostsHeard(batch))
+                    .whenComplete(
+                        (outcome, failure) -> {
+                          if (failure != null) {
+                            hosts.sendAgain(batch.keySet());
+                          }
+                        });
+          }
+        });
+    return timer;
+  }
+}

@@ -1,0 +1,78 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
+import io.sealift.protocol.view.ViewMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+
+/**
+ * Sends each site its list of peers and their addresses, when they change. Only {@link #recreated}
+ * may be called from another thread.
+ */
+final class PeerPublisher {
+  /**
+   * Coordinators cannot read the sites' topics. So they repeat all records after this time, which
+   * repairs a lost record, or a late one of an earlier owner of the engine.
+   */
+  private static final Duration REPEAT = Duration.ofHours(1);
+
+  private record Sent(Instant since, Map<String, ViewMessage> byKey) {}
+
+  private final Map<RegionId, Sent> sent = new ConcurrentHashMap<>();
+  private final BiPredicate<RegionId, ViewMessage> sender;
+
+  /** The sender writes to the topic of a region's view, and returns false if that has failed. */
+  PeerPublisher(BiPredicate<RegionId, ViewMessage> sender) {
+    this.sender = sender;
+  }
+
+  /** Forgets what all other regions have received, so that they get everything on their return. */
+  void retain(Set<RegionId> running, Instant now) {
+    sent.keySet().retainAll(running);
+    sent.values().removeIf(old -> Duration.between(old.since(), now).abs().compareTo(REPEAT) >= 0);
+  }
+
+  void recreated(String topic) {
+    sent.keySet().removeIf(region -> Topics.views(region).equals(topic));
+  }
+
+  /**
+   * Sends the records that the region lacks. After a failure, the next call continues.
+   *
+   * @param addresses lacks the peers about which nothing is known yet; the site keeps their last
+   *     addresses
+   */
+  void publish(
+      RegionId region,
+      ViewMessage.PeerList list,
+      Map<RegionId, List<AgentAddress>> addresses,
+      Instant now) {
+    List<ViewMessage> messages = new ArrayList<>();
+    for (RegionId peer : list.addressed()) {
+      Optional.ofNullable(addresses.get(peer))
+          .ifPresent(agents -> messages.add(new ViewMessage.PeerAddresses(peer, agents)));
+    }
+    // The list comes last, because it would make the outdated addresses of a former peer valid.
+    messages.add(list);
+    Map<String, ViewMessage> known =
+        sent.computeIfAbsent(region, any -> new Sent(now, new HashMap<>())).byKey();
+    for (ViewMessage message : messages) {
+      if (!message.equals(known.get(message.key()))) {
+        if (!sender.test(region, message)) {
+          return;
+        }
+        known.put(message.key(), message);
+      }
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.coordinator.progress;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.sealift.coordinator.rules.PeerPlan;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Remembers which links copies have used, and plans the regions' peers from that. After a restart,
+ * it learns each link again from the next copy. Thread-safe.
+ */
+public final class PeerPlanner {
+  /** How long a link stays in the plan after its last copy: enough for weekly releases. */
+  private static final Duration KEPT = Duration.ofDays(8);
+
+  private record Link(RegionId source, RegionId target) {}
+
+  @GuardedBy("this")
+  private final Map<Link, Instant> lastUsed = new HashMap<>();
+
+  /** Notes the links of the running copies, and returns the current plan. */
+  public synchronized PeerPlan plan(ClusterState state, Instant now) {
+    for (TargetCopy copy : state.work().openTargets()) {
+      if (copy.needsLink()) {
+        copy.snapshots().stream()
+            .flatMap(id -> state.snapshot(id).flatMap(Snapshot::source).stream())
+            .filter(source -> !source.region().equals(copy.region()))
+            .forEach(source -> lastUsed.put(new Link(source.region(), copy.region()), now));
+      }
+    }
+    Set<RegionId> regions = state.regions();
+    lastUsed.values().removeIf(at -> Duration.between(at, now).abs().compareTo(KEPT) > 0);
+    lastUsed.keySet().removeIf(link -> !regions.containsAll(List.of(link.source, link.target)));
+    Map<RegionId, Set<RegionId>> used = new HashMap<>();
+    for (Link link : lastUsed.keySet()) {
+      used.computeIfAbsent(link.target, any -> new TreeSet<>()).add(link.source);
+    }
+    return PeerPlan.of(state, used);
+  }
+}
