@@ -112,6 +112,7 @@ class ArchitectureTest {
             "AccountCommandValidator.isAdministeredWith", // Accounts, until it finds an
             // administrator.
             "EngineClock.after", // Tasks, once at a takeover.
+            "HostSilenceDetector.check", // The hosts' reports, once a minute.
             "JoinedMachineAccessKeys.accounts", // Accounts, when a region is replaced or removed.
             "KeyDirectiveFactory.all", // Keys, once at a takeover.
             "KeyDirectiveFactory.changed", // Regions, at each step of a restore.
