@@ -84,6 +84,12 @@
     job(windows, 'CANCELLED', 9 * DAY, [target(FRANKFURT, 'CANCELLED', 55, 44)], { finishedAt: ago(9 * DAY) }),
   ];
   const rates = (rate, shift) => Array.from({ length: 44 }, (each, i) => Math.round(5 * MIB * rate * Math.min(1, i / 4) * (1 + 0.16 * Math.sin(i / 3 + shift) + 0.09 * Math.sin(1.7 * i + 3 * shift))));
+  const shopJobs = Array.from({ length: 30 }, (any, i) => job({ name: 'pos', version: 7, region: FRANKFURT }, i < 2 ? 'RUNNING' : 'SUCCEEDED', 2 * MINUTE,
+    [target(`shop-${i + 1}`, i < 2 ? 'CREATING' : 'AVAILABLE', i < 2 ? 40 : 100, 2, { bytesTransferred: 0.1 * GIB })]));
+  const group = { jobs: 30, openJobs: 2, regions: 30, available: 28, progress: 96, bytesPerSecond: 4 * MIB, bytesTotal: 60 * GIB, bytesTransferred: 3 * GIB };
+  const merged = [{ ...shopJobs[0], targets: shopJobs.slice(0, 2).flatMap(({ targets }) => targets), group },
+    { ...shopJobs[2], version: 6, targets: [], group: { ...group, openJobs: 0, available: 30, progress: 100 } }];
+  const listedJobs = (query) => (query.get('version') ? shopJobs : [...(isThirty() && query.get('byVersion') ? merged : []), ...jobs]);
   const timeline = ({ jobId, targets }) => ({ jobId, targets: targets.map(({ region, state, failure }, i) => ({
     region,
     states: [{ state: 'WAITING', at: ago(240) }, ...(state === 'WAITING' ? [] : [{ state: 'PREFLIGHT', at: ago(238) }, { state: 'CREATING', at: ago(236) }, { state, at: ago(9), code: failure && failure.code }])],
@@ -241,7 +247,7 @@
     '/v1/keys': () => list('keys', keys),
     '/v1/audit': () => list('records', records),
     '/v1/snapshots': () => list('snapshots', snapshots),
-    '/v1/jobs': (query, body) => (body ? { jobId: jobs[0].jobId, targets: body.targets.map(checked) } : list('jobs', jobs.filter(({ state }) => !query.get('state') || state === query.get('state')))),
+    '/v1/jobs': (query, body) => (body ? { jobId: jobs[0].jobId, targets: body.targets.map(checked) } : list('jobs', listedJobs(query).filter(({ state }) => !query.get('state') || state === query.get('state')))),
     '/v1/images': (query) => list('images', query.get('owner') === 'others' ? [shared] : images.filter(({ name, sourceImageId }) => name.includes(query.get('search') || '') && (!query.get('sourceImageId') || sourceImageId === query.get('sourceImageId')))),
   };
 

@@ -104,7 +104,10 @@ record ResourceCommandGroups(LongFunction<SnapshotGeometry> geometry) {
 
   CommandGroup job() {
     CommandGroup job = new CommandGroup("job", "Follow, pause, limit and cancel copies.");
-    job.add("list", () -> list(ListCommandDefinition.jobs()), "List jobs, newest first.");
+    job.add(
+        "list",
+        ResourceCommandGroups::jobList,
+        "List jobs, newest first, with one row for each version.");
     job.add("show", JobShowCommand::new);
     job.add("watch", JobWatchCommand::new);
     job.add(
@@ -171,6 +174,21 @@ record ResourceCommandGroups(LongFunction<SnapshotGeometry> geometry) {
         .getCommandSpec()
         .addOption(OptionSpec.builder(names).description(description).arity("0").build());
     return command;
+  }
+
+  private static CommandLine jobList() {
+    CommandLine list = list(ListCommandDefinition.jobs());
+    list.getCommandSpec()
+        .addPositional(
+            CommandLine.Model.PositionalParamSpec.builder()
+                .paramLabel("NAME")
+                .index("0")
+                .arity("0..1")
+                .required(false)
+                .type(String.class)
+                .description("Only this name, as web. A version, as web:7, shows each of its jobs.")
+                .build());
+    return list;
   }
 
   static CommandLine usage() {

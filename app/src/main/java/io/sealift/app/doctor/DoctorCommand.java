@@ -102,7 +102,7 @@ public final class DoctorCommand extends Subcommand {
     long failed = results.stream().filter(CheckResult::hasFailed).count();
     long good =
         results.stream().filter(result -> result.verdict() == CheckResult.Verdict.OK).count();
-    DoctorCheckFormatter.of(checks).forEach(printout::line);
+    DoctorCheckFormatter.brief(checks).forEach(printout::line);
     printout.line(
         "%d ok, %d failed, %d not checked."
             .formatted(good, failed, results.size() - good - failed));

@@ -7,9 +7,11 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.LocalRegionFinder;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.VersionApi;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
@@ -146,8 +148,7 @@ public final class RegionResolver {
   public static String only(List<String> choices) throws CommandFailure {
     Set<String> distinct = new TreeSet<>(choices);
     if (distinct.size() != 1) {
-      throw CommandFailure.usage(
-          "--region: name one of the regions: " + String.join(", ", distinct));
+      throw CommandFailure.usage("--region: name one of the regions: " + ShortList.of(distinct));
     }
     return choices.get(0);
   }
@@ -167,9 +168,10 @@ public final class RegionResolver {
       throws IOException, InterruptedException, CommandFailure {
     List<String> all = all(client);
     if (!all.contains(named)) {
-      throw CommandFailure.notFound(
-          "--region: unknown region \"%s\"; there are: %s"
-              .formatted(named, String.join(", ", all)));
+      CommandFailure unknown =
+          CommandFailure.notFound(
+              "--region: unknown region \"%s\"; there are: %s".formatted(named, ShortList.of(all)));
+      throw ShortList.isLong(all) ? unknown.with(Remedy.of("to see all", "region list")) : unknown;
     }
   }
 
@@ -183,7 +185,7 @@ public final class RegionResolver {
     List<String> scope = scope(client);
     if (!scope.isEmpty() && !scope.contains(named)) {
       throw CommandFailure.refused(
-          "--region: this access key works only in: " + String.join(", ", scope));
+          "--region: this access key works only in: " + ShortList.of(scope));
     }
   }
 

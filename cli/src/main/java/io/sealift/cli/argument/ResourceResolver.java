@@ -6,6 +6,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
+import io.sealift.model.ShortList;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.JobApi;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -332,6 +332,8 @@ public record ResourceResolver(ApiClient client) {
   private static String candidates(Kind kind, String given, List<ResolvedResource> found) {
     Instant now = Instant.now();
     return "\"%s\" means %d %ss; use one of these ids:".formatted(given, found.size(), kind.noun)
-        + found.stream().map(each -> "\n  " + each.line(now)).collect(Collectors.joining());
+        + "\n  "
+        + String.join("\n  ", ShortList.lines(found.stream().map(each -> each.line(now)).toList()))
+        + (ShortList.isLong(found) ? "; '%s list' shows all".formatted(kind.noun) : "");
   }
 }

@@ -2,11 +2,13 @@ package io.sealift.cli.command;
 
 import io.sealift.cli.argument.DurationArgumentParser;
 import io.sealift.cli.terminal.DisplayText;
+import io.sealift.cli.terminal.RegionProgress;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.TargetJson;
@@ -57,6 +59,9 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
    */
   protected final JobJson follow(ApiClient client, SubmittedCopyRequest copy)
       throws IOException, InterruptedException {
+    if (ShortList.isLong(copy.jobs().keySet())) {
+      return followMany(client, copy.jobs());
+    }
     List<JobJson> ended = new ArrayList<>();
     for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
       JobJson job = follow(client, each.getKey(), each.getValue()::contains);
@@ -84,6 +89,32 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   }
 
   /**
+   * Follows the jobs of many regions in one line, and prints one result. A rule starts such jobs.
+   */
+  private JobJson followMany(ApiClient client, Map<String, Set<String>> jobs)
+      throws IOException, InterruptedException {
+    onEarlyEnd("the copies go on; see: " + program().command("job list"));
+    List<JobJson> ended = new ArrayList<>();
+    try (ProgressDisplay display = progress()) {
+      for (Map.Entry<String, Set<String>> each : jobs.entrySet()) {
+        String place = "job %d of %d: ".formatted(ended.size() + 1, jobs.size());
+        JobJson job =
+            new JobWatcher(client, each.getKey(), waits(), program())
+                .poll(
+                    now -> display.summarize("copy", place + RegionProgress.summary(now)),
+                    each.getValue()::contains);
+        ended.add(JobWatcher.exitCode(job) == ExitCode.DONE ? ended.size() : 0, job);
+      }
+      display.remove("copy");
+    }
+    sites().await();
+    JobJson all =
+        ended.get(0).withTargets(ended.stream().flatMap(job -> job.targets().stream()).toList());
+    printEnd(all, all.jobId().value());
+    return all;
+  }
+
+  /**
    * Formats the total and the transferred bytes of a successful job. Empty unless fewer bytes than
    * the total were transferred.
    */
@@ -103,6 +134,9 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   protected final ExitCode printEnd(JobJson job, String jobId) {
     String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
     printout.line("%s: %s%s".formatted(name, DisplayText.constant(job.state().text()), sent(job)));
+    if (ShortList.isLong(job.targets())) {
+      printout.line("available in " + RegionProgress.summary(job));
+    }
     JobWatcher.failure(job).ifPresent(this::note);
     JobWatcher.remedies(job).forEach(remedy -> note(program().hint(remedy)));
     if (job.kind().is(JobKind.COPY)

@@ -9,11 +9,14 @@ import static io.sealift.protocol.api.TargetStateName.PAUSED;
 
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.DisplayText;
+import io.sealift.cli.terminal.RegionProgress;
 import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ImageNames;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.model.FailureCode;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.JobWait;
 import io.sealift.protocol.api.JobJson;
@@ -26,12 +29,10 @@ import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Follows one job to its end, through restarts of the coordinator, and shows each target's
@@ -78,16 +79,30 @@ public final class JobWatcher {
    */
   public JobJson awaitEnd(ProgressDisplay display, Predicate<String> regions)
       throws IOException, InterruptedException {
-    Set<String> told = new HashSet<>();
+    return poll(
+        job -> {
+          if (ShortList.isLong(job.targets())) {
+            display.summarize(
+                job.name().isPresent() ? ImageNames.version(job) : jobId,
+                RegionProgress.summary(job));
+          } else {
+            job.targets().forEach(target -> show(target, display));
+          }
+        },
+        regions);
+  }
+
+  JobJson poll(Consumer<JobJson> progress, Predicate<String> regions)
+      throws IOException, InterruptedException {
+
     while (true) {
       JobJson job = part(client.call(JobApi.GET_JOB.of(jobId), UNTIL_END), regions);
-      job.targets().forEach(target -> show(target, display));
+      progress.accept(job);
       job.targets().stream()
           .flatMap(target -> target.waitingReason().stream())
           .filter(JobWatcher::needsOwnLine)
           .map(FailureJson::message)
-          .filter(told::add)
-          .forEach(waits::print);
+          .forEach(reason -> waits.printFirst(reason, reason, program.command("job show", jobId)));
       waits.set(unfinished(job));
       if (hasEnded(job)) {
         return job;
@@ -137,10 +152,12 @@ public final class JobWatcher {
   private String unfinished(JobJson job) {
     return hasEnded(job)
         ? ""
-        : job.targets().stream()
-            .filter(target -> !hasEnded(target))
-            .map(target -> target.region() + ": " + reason(target))
-            .collect(Collectors.joining("; ", "waiting for ", ""));
+        : "waiting for "
+            + ShortList.clauses(
+                job.targets().stream()
+                    .filter(target -> !hasEnded(target))
+                    .map(target -> target.region() + ": " + reason(target))
+                    .toList());
   }
 
   private String reason(TargetJson target) {
@@ -201,10 +218,11 @@ public final class JobWatcher {
     return Optional.empty();
   }
 
-  /** Returns the commands to suggest to the user for fixing the job's failed targets. */
+  /** Returns the commands to suggest to the user for fixing the job's first five failed targets. */
   public static List<Remedy> remedies(JobJson job) {
     return job.targets().stream()
         .flatMap(target -> target.failure().flatMap(FailureJson::remedy).stream())
+        .limit(ShortList.MOST_NAMED)
         .toList();
   }
 

@@ -3,6 +3,7 @@ package io.sealift.cli.command;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.KnownSitesCache;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.SitesJson.SiteJson;
 import java.io.IOException;
 import java.util.List;
@@ -67,10 +68,19 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
   }
 
   private Map<String, Object> warn(List<LaggingSite> behind, String consequence) {
-    for (LaggingSite site : behind) {
+    if (ShortList.isLong(behind)) {
       notes.warn(
-          "site %s %s, because %s; 'status' lists the site until it has caught up"
-              .formatted(site.region(), consequence, site.reason()));
+          "each of %d sites %s: %s; 'status' lists them until they have caught up"
+              .formatted(
+                  behind.size(),
+                  consequence,
+                  ShortList.of(behind.stream().map(LaggingSite::region).toList())));
+    } else {
+      for (LaggingSite site : behind) {
+        notes.warn(
+            "site %s %s, because %s; 'status' lists the site until it has caught up"
+                .formatted(site.region(), consequence, site.reason()));
+      }
     }
     return Map.of("sitesBehind", behind);
   }

@@ -6,8 +6,10 @@ import io.sealift.cli.command.region.RegionHealthText;
 import io.sealift.cli.command.region.RegionLinkTable;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.cli.terminal.ProblemFormatter;
+import io.sealift.cli.terminal.RegionProgress;
 import io.sealift.cli.terminal.SoftwareReleaseSummary;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ImageNames;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.Plurals;
@@ -16,6 +18,7 @@ import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.api.ListFilter;
@@ -24,6 +27,7 @@ import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.api.SiteApi;
+import io.sealift.protocol.api.VersionApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +35,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code status}: the cluster that commands use, its regions, and its list of problems. */
 @Command(
@@ -43,9 +49,18 @@ import picocli.CommandLine.Command;
 public final class StatusCommand extends ClientCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** The tables of a larger cluster do not fit on a screen. */
+  private static final int MOST_REGIONS_IN_TABLES = 3;
+
+  @Option(
+      names = "--all",
+      description = "List every region, link, backup and problem, also in a large cluster.")
+  private boolean all;
+
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
-    printout.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
+    StatusScreen screen = new StatusScreen(printout);
+    screen.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
     ApiClient hurried = client.withTimeout(TIMEOUT);
     SessionJson session = hurried.call(AccountApi.GET_SESSION);
     RegionApi.RegionsJson cluster = hurried.call(RegionApi.LIST_REGIONS);
@@ -57,20 +72,32 @@ public final class StatusCommand extends ClientCommand {
     result.put("problems", problems);
     result.put("regions", regions);
     result.put("program", cluster.program());
-    printout.line("Console   " + consoleAddress());
-    printPrograms(cluster);
-    printAccount(session);
+    boolean isSummary = !all && !printout.asJson() && regions.size() > MOST_REGIONS_IN_TABLES;
+    screen.line("Console   " + consoleAddress());
+    if (isSummary) {
+      screen.programs(cluster);
+    } else {
+      printPrograms(cluster);
+    }
+    printAccount(session, isSummary ? screen::row : screen::line);
     List<LinkJson> links = List.of();
     if (session.scope().isEmpty()) {
-      links = hurried.call(RegionApi.LIST_LINKS).links();
+      // A summary needs no links: a closed link is listed as a problem while a copy waits for it.
+      if (!isSummary) {
+        links = hurried.call(RegionApi.LIST_LINKS).links();
+      }
       boolean isAdministrator = session.role().is(AccountRole.ADMINISTRATOR);
       ListFilter one = (isAdministrator ? ListFilter.NONE.allAccounts() : ListFilter.NONE).limit(1);
-      int jobs = hurried.call(JobApi.LIST_JOBS, one.state(JobState.RUNNING)).total();
+      JobApi.JobsJson running = hurried.call(JobApi.LIST_JOBS, one.state(JobState.RUNNING));
+      int jobs = running.total();
       int operations = hurried.call(JobApi.LIST_OPERATIONS, one).total();
       result.put("links", links);
       result.put("runningJobs", jobs);
       result.put("runningOperations", operations);
-      printWork(jobs, operations);
+      printWork(jobs, operations, screen);
+      if (isSummary && jobs > 0) {
+        printCopies(hurried, running.jobs().get(0), isAdministrator, screen);
+      }
     }
     if (printout.asJson() && session.role().is(AccountRole.ADMINISTRATOR)) {
       result.put("restore", hurried.call(RecoveryApi.GET_RESTORE));
@@ -80,8 +107,42 @@ public final class StatusCommand extends ClientCommand {
         session.role().is(AccountRole.ADMINISTRATOR)
             ? Optional.of(hurried.call(BackupApi.GET_BACKUPS))
             : Optional.empty();
-    backups.ifPresent(all -> result.put("backups", all));
+    backups.ifPresent(found -> result.put("backups", found));
     printout.result(session, result);
+    if (isSummary) {
+      screen.regions(regions);
+      backups.filter(found -> found.recoveryKey().isPresent()).ifPresent(screen::backups);
+      screen.problems(problems, Instant.now());
+    } else {
+      printTables(regions, links, backups);
+      problems.forEach(this::print);
+    }
+    exitWith(problems.stream().anyMatch(Problem::needsPerson) ? ExitCode.FAILED : ExitCode.DONE);
+  }
+
+  /** Shows how far the version of the newest running job has come. */
+  private static void printCopies(
+      ApiClient client, JobJson job, boolean isAdministrator, StatusScreen screen)
+      throws IOException, InterruptedException {
+    if (job.name().isPresent()) {
+      ListFilter filter = ListFilter.NONE.name(job.name().get()).versions(1);
+      client
+          .call(VersionApi.LIST_NAMES, isAdministrator ? filter.allAccounts() : filter)
+          .names()
+          .stream()
+          .filter(named -> named.owner().equals(job.account()))
+          .flatMap(named -> named.versions().stream())
+          .filter(version -> job.version().equals(Optional.of(version.version())))
+          .forEach(
+              version ->
+                  screen.row(
+                      "Copies    %s is in %s"
+                          .formatted(ImageNames.version(job), RegionProgress.summary(version))));
+    }
+  }
+
+  private void printTables(
+      List<RegionJson> regions, List<LinkJson> links, Optional<BackupApi.BackupsJson> backups) {
     printout.line("");
     printout.table(
         List.of("REGION", "AGENTS", "COPIES", "STORAGE", "KEYS", "FREE"),
@@ -91,8 +152,6 @@ public final class StatusCommand extends ClientCommand {
       printout.line("");
       BackupTable.print(backups.get(), printout);
     }
-    problems.forEach(problem -> print(problem));
-    exitWith(problems.stream().anyMatch(Problem::needsPerson) ? ExitCode.FAILED : ExitCode.DONE);
   }
 
   private void printPrograms(RegionApi.RegionsJson cluster) {
@@ -101,26 +160,26 @@ public final class StatusCommand extends ClientCommand {
     programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
   }
 
-  private void printAccount(SessionJson session) {
+  private static void printAccount(SessionJson session, Consumer<String> out) {
     String rights =
         session
             .scope()
             .map(scope -> "this key may only " + DisplayText.scope(scope))
             .orElse(DisplayText.constant(session.role()));
-    printout.line("Account   %s (%s)".formatted(session.accountId(), rights));
+    out.accept("Account   %s (%s)".formatted(session.accountId(), rights));
     session
         .keyExpiresAt()
-        .ifPresent(end -> printout.line("Expires   " + DisplayText.expiry(end, Instant.now())));
+        .ifPresent(end -> out.accept("Expires   " + DisplayText.expiry(end, Instant.now())));
   }
 
-  private void printWork(int jobs, int operations) {
-    printout.line(
+  private void printWork(int jobs, int operations, StatusScreen screen) {
+    screen.line(
         jobs == 0
             ? "Jobs      0 running"
             : "Jobs      %d running or paused; see: %s"
                 .formatted(jobs, program().command("job list")));
     if (operations > 0) {
-      printout.line(
+      screen.line(
           "Pending   %s; see: %s"
               .formatted(Plurals.of(operations, "operation"), program().command("operation list")));
     }

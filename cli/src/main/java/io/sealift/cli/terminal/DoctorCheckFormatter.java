@@ -1,9 +1,12 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.DiagnosisApi;
 import io.sealift.protocol.message.CheckResult;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Formats the health checks of {@code sealift doctor}. It uses plain lines instead of a table, so
@@ -12,7 +15,32 @@ import java.util.List;
 public final class DoctorCheckFormatter {
   private static final String LINE = "%-11s  %-11s  %s";
 
+  /** A terminal has 24 rows, and the last one counts the verdicts. */
+  private static final int MOST_LINES = 23;
+
   private DoctorCheckFormatter() {}
+
+  /**
+   * Like {@link #of}, but if that would not fit on a screen, leaves out the good checks, and all
+   * but five of each other kind.
+   */
+  public static List<String> brief(List<DiagnosisApi.CheckJson> checks) {
+    if (of(checks).size() <= MOST_LINES) {
+      return of(checks);
+    }
+    Map<String, Integer> counts = new HashMap<>();
+    List<DiagnosisApi.CheckJson> shown = new ArrayList<>();
+    for (DiagnosisApi.CheckJson check : checks) {
+      if (!check.verdict().is(CheckResult.Verdict.OK)
+          && counts.merge(check.verdict() + check.check(), 1, Integer::sum)
+              <= ShortList.MOST_NAMED) {
+        shown.add(check);
+      }
+    }
+    List<String> lines = new ArrayList<>(of(shown));
+    lines.add("For all %d checks, add --json or --report FILE.".formatted(checks.size()));
+    return lines;
+  }
 
   /** Returns a line for each health check, followed by a line with its suggested fix, if any. */
   public static List<String> of(List<DiagnosisApi.CheckJson> checks) {

@@ -64,6 +64,17 @@ public final class LineProgressDisplay implements ProgressDisplay {
     print(work, state, bytesDone, bytesTotal, rate);
   }
 
+  @Override
+  public void summarize(String work, String text) {
+    Instant now = clock.instant();
+    PrintedProgress last =
+        shown.computeIfAbsent(work, any -> new PrintedProgress("", now, now, 0, false));
+    if (last.isOutdatedBy("", 0, false, now)) {
+      shown.put(work, new PrintedProgress("", last.since, now, 0, false));
+      print(work, text, 0, 0, "");
+    }
+  }
+
   private void print(String work, String state, long bytesDone, long bytesTotal, String rate) {
     StringBuilder line = new StringBuilder(work).append(": ").append(DisplayText.constant(state));
     if (bytesTotal > 0) {

@@ -12,28 +12,29 @@ import java.util.function.Function;
  * consequences.
  */
 public final class ProblemFormatter {
-  /**
-   * The maximum number of consequences shown per problem. A Kafka outage would otherwise list every
-   * site.
-   */
-  private static final int MOST_CONSEQUENCES = 8;
 
   private ProblemFormatter() {}
 
+  /** Returns the lines with all consequences. */
   public static List<String> of(Problem problem, CommandHintFormatter program, Instant now) {
+    return of(problem, program, now, Integer.MAX_VALUE);
+  }
+
+  /** Returns the lines with the first {@code most} consequences, and counts the others. */
+  public static List<String> of(
+      Problem problem, CommandHintFormatter program, Instant now, int most) {
     Function<Instant, String> times = time -> ReadableTime.local(time, now);
     List<String> lines = new ArrayList<>(List.of(problem.firstLine(times)));
     problem.explanation(times).ifPresent(text -> lines.add("  " + text));
     problem.remedy().ifPresent(remedy -> lines.add("  " + program.hint(remedy)));
-    for (Problem.Consequence one :
-        problem.consequences().stream().limit(MOST_CONSEQUENCES).toList()) {
+    for (Problem.Consequence one : problem.consequences().stream().limit(most).toList()) {
       lines.add("  - " + one.line(times));
       one.detail().ifPresent(text -> lines.add("    " + text));
       one.remedy().ifPresent(remedy -> lines.add("    " + program.hint(remedy)));
     }
-    int more = problem.consequences().size() - MOST_CONSEQUENCES;
+    int more = problem.consequences().size() - most;
     if (more > 0) {
-      lines.add("  - and %d more; see: %s".formatted(more, program.command("status", "--json")));
+      lines.add("  - and %d more".formatted(more));
     }
     return lines;
   }

@@ -2,6 +2,7 @@ package io.sealift.cli.terminal;
 
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.ReadableTime;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.BaseJson;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJson.ImageDisk;
@@ -20,6 +21,7 @@ import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,9 @@ import java.util.stream.Stream;
  */
 public final class ResourceDetailFormatter {
 
+  /** The details of one target take half a screen. */
+  private static final int DETAILED_TARGETS = 2;
+
   private final Map<String, Object> values = new LinkedHashMap<>();
   private final Map<String, List<ResourceDetailFormatter>> lists = new LinkedHashMap<>();
 
@@ -39,6 +44,7 @@ public final class ResourceDetailFormatter {
 
   public static ResourceDetailFormatter of(ImageFound found) {
     ImageJson image = found.image();
+    List<ImageHold> holds = image.holds().orElse(List.of());
     return new ResourceDetailFormatter()
         .add("Name", image.name())
         .add("Image id", image.imageId())
@@ -74,8 +80,14 @@ public final class ResourceDetailFormatter {
         .add("Job id", image.jobId())
         .add("Notice", found.notice())
         .addList("Disks", image.disks().stream().map(ResourceDetailFormatter::of))
+        .add(
+            "Holds",
+            ShortList.isLong(holds) ? holds.size() + " linked disks; --json shows each" : "")
         .addList(
-            "Holds", image.holds().orElse(List.of()).stream().map(ResourceDetailFormatter::of));
+            "Holds",
+            ShortList.isLong(holds)
+                ? Stream.empty()
+                : holds.stream().map(ResourceDetailFormatter::of));
   }
 
   private static ResourceDetailFormatter of(ImageDisk disk) {
@@ -148,7 +160,24 @@ public final class ResourceDetailFormatter {
         .add("Created", job.createdAt())
         .add("Finished", job.finishedAt())
         .add("Archived", job.archived())
-        .addList("Targets", job.targets().stream().map(ResourceDetailFormatter::of));
+        .addTargets(job);
+  }
+
+  private ResourceDetailFormatter addTargets(JobJson job) {
+    if (job.targets().size() <= DETAILED_TARGETS) {
+      return addList("Targets", job.targets().stream().map(ResourceDetailFormatter::of));
+    }
+    add("Available in", RegionProgress.summary(job));
+    job.targets().stream()
+        .filter(target -> target.failure().or(target::waitingReason).isPresent())
+        .sorted(Comparator.comparing(target -> target.failure().isEmpty()))
+        .limit(ShortList.MOST_NAMED)
+        .forEach(
+            target ->
+                add(
+                    "  " + target.region(),
+                    target.failure().or(target::waitingReason).map(FailureJson::message)));
+    return add("Targets", "--json shows each");
   }
 
   private static ResourceDetailFormatter of(TargetJson target) {

@@ -2,7 +2,10 @@ package io.sealift.cli.terminal;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.ShortList;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -10,6 +13,7 @@ import java.util.function.Consumer;
  */
 public final class WaitReasonTracker {
   private final Consumer<String> notes;
+  private final Set<String> causes = new HashSet<>();
   private String current = "";
   private String printed = "";
 
@@ -28,6 +32,16 @@ public final class WaitReasonTracker {
     if (!line.equals(printed)) {
       printed = line;
       notes.accept(line);
+    }
+  }
+
+  /**
+   * Prints the line once for each of the first five causes, because an outage can give each site
+   * its own. Then names the command {@code details}, and prints no more.
+   */
+  public void printFirst(String cause, String line, String details) {
+    if (!ShortList.isLong(causes) && causes.add(cause)) {
+      notes.accept(ShortList.isLong(causes) ? "for further reasons, see: " + details : line);
     }
   }
 

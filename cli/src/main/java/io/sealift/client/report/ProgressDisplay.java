@@ -23,6 +23,14 @@ public interface ProgressDisplay extends AutoCloseable {
   void report(String work, String state, long bytesDone, long bytesTotal);
 
   /**
+   * Reports many tasks as one text. Unlike a new state, a new text adds no line to a log before one
+   * is due.
+   */
+  default void summarize(String work, String text) {
+    report(work, text, 0, 0);
+  }
+
+  /**
    * Removes a task's progress line from the terminal until its next report. Has no effect on output
    * to a log.
    */

@@ -7,6 +7,7 @@ import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.KnownSitesCache.CachedSites;
 import io.sealift.client.site.KnownSitesCache.SavedSite;
 import io.sealift.model.AccountId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Refusal;
@@ -25,7 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 
 /**
  * Sends a host's requests to its local site first, and falls back to the head office if the site
@@ -350,10 +350,7 @@ public final class SiteRequestRouter {
           "no cluster answers at %s; to ask a site, add --region with one of: %s"
               .formatted(
                   client.endpoint(),
-                  answering.stream()
-                      .map(SiteClient::region)
-                      .sorted()
-                      .collect(Collectors.joining(", "))),
+                  ShortList.of(answering.stream().map(SiteClient::region).sorted().toList())),
           problem);
     }
     return answering.stream().findFirst().orElseThrow(() -> problem);

@@ -40,6 +40,16 @@ class LineProgressDisplayTest {
   }
 
   @Test
+  void aSummaryThatChangesEachSecondTakesTenLinesInHalfAnHour() {
+    for (int second = 0; second < 1800; second++) {
+      now = now.plusSeconds(1);
+      lines.summarize("web:9", second + " of 1800 regions");
+    }
+
+    assertThat(out.toString()).hasLineCount(10).startsWith("web:9: 10 of 1800 regions\n");
+  }
+
+  @Test
   void theLongerItLastsTheRarerAreTheLines() {
     for (int second = 0; second < 600; second++) {
       report(1000L * second, "receiving", second);

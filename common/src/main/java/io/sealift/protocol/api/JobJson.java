@@ -21,6 +21,10 @@ import java.util.Optional;
  *     deleted
  * @param priority 0 to 9; higher runs first
  * @param archived true if the job ended long ago, so that it cannot be retried
+ * @param group only in a list with {@code byVersion}, if this entry stands for several jobs. Then
+ *     {@code state} is that of all of them, {@code createdAt} is that of the newest, and {@code
+ *     targets} has up to five targets that are not available. The other fields describe the most
+ *     urgent job
  */
 @RecordBuilder
 public record JobJson(
@@ -40,5 +44,26 @@ public record JobJson(
     Instant createdAt,
     Optional<Instant> finishedAt,
     Optional<Boolean> archived,
-    List<TargetJson> targets)
-    implements JobJsonBuilder.With {}
+    List<TargetJson> targets,
+    Optional<JobGroup> group)
+    implements JobJsonBuilder.With {
+  /**
+   * The selected jobs of one version. A region's later job replaces its ended ones in all numbers
+   * except {@code jobs}.
+   *
+   * @param openJobs how many jobs have a target that is not available
+   * @param available in how many of the regions the jobs have succeeded
+   * @param progress 0 to 100 percent
+   * @param bytesTotal the plain bytes of the finished copies
+   * @param bytesTransferred how many bytes the finished copies have received
+   */
+  public record JobGroup(
+      int jobs,
+      int openJobs,
+      int regions,
+      int available,
+      int progress,
+      long bytesPerSecond,
+      long bytesTotal,
+      long bytesTransferred) {}
+}

@@ -35,6 +35,11 @@ public record ListFilter(Map<String, String> parameters) {
     return with("versions", newest);
   }
 
+  /** Selects one version of an image name. Release 0.1.0 refuses this parameter. */
+  public ListFilter version(Object number) {
+    return with("version", number);
+  }
+
   public ListFilter state(Object state) {
     return with("state", state);
   }

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * @param owner the account's own names (default), or those with an image that is shared with it
  * @param versions 1 to 100000; how many of the newest versions each name shows, besides the
  *     candidate and the latest of each region. By default, all
+ * @param version shows only this version, and the candidate if this version waits for it. Leaves
+ *     out the hosts
  * @param allAccounts adds the names of all other accounts, as their owners see them; only for
  *     administrators
  */
@@ -32,6 +34,7 @@ public record ImageNameQuery(
     Optional<TextSearch> search,
     Optional<Relation> owner,
     Optional<Integer> versions,
+    Optional<Integer> version,
     Optional<Boolean> allAccounts,
     @JsonUnwrapped PageRequest page) {
 
@@ -40,6 +43,9 @@ public record ImageNameQuery(
   public ImageNameQuery {
     if (versions.filter(count -> count < 1 || count > MOST).isPresent()) {
       throw new IllegalArgumentException("versions: must be 1 to 100000, not " + versions.get());
+    }
+    if (version.isPresent() && versions.isPresent()) {
+      throw new IllegalArgumentException("version: cannot be used with versions");
     }
   }
 

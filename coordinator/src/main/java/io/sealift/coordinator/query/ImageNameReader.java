@@ -41,7 +41,6 @@ import io.sealift.protocol.message.TransferMode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,12 +75,17 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                 .orElse(all),
             id -> {
               ImageVersions named = new ImageVersions(state, id, query.viewer(account, id));
+              Optional<ReplicationRule> rule =
+                  id.account().equals(named.viewer()) ? named.rule() : Optional.empty();
               NameJson whole =
-                  json(
-                      named,
-                      id.account().equals(named.viewer()) ? named.rule() : Optional.empty(),
-                      query.versions().orElse(Integer.MAX_VALUE),
-                      now);
+                  query.version().isPresent()
+                      ? describe(
+                          named,
+                          rule,
+                          ShownVersions.only(named, query.version().get()),
+                          List.of(),
+                          now)
+                      : json(named, rule, query.versions().orElse(Integer.MAX_VALUE), now);
               return scoped.map(limit -> limit.part(whole)).orElse(whole);
             });
   }
@@ -94,26 +98,30 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
    */
   public NameJson json(
       ImageVersions named, Optional<ReplicationRule> rule, int newest, Instant now) {
+    return describe(named, rule, ShownVersions.newest(named, newest), hosts(named), now);
+  }
+
+  private NameJson describe(
+      ImageVersions named,
+      Optional<ReplicationRule> rule,
+      Stream<Version> shown,
+      List<HostReportApi.FollowerJson> hosts,
+      Instant now) {
     Optional<RuleEvaluation> ruled =
         rule.map(
             found ->
                 new RuleEvaluation(
                     copies(named, found, policy, catalog.agents(), now),
                     RetainedVersions.of(named, found)));
-    List<Version> all = named.newestFirst().toList();
     Optional<Version> latest = named.latest();
-    Stream<Version> candidate = all.stream().filter(each -> each.has(Version.Status.CANDIDATE));
-    List<HostReportApi.FollowerJson> hosts = hosts(named);
     return new NameJson(
         named.id().name(),
         named.id().account(),
         latest.map(Version::number),
-        all.size(),
+        (int) named.newestFirst().count(),
         rule.map(found -> json(named, found)),
         CatalogJsonMapper.shares(named),
-        Stream.of(
-                all.stream().limit(newest), latest.stream(), candidate, newestOfRegions(named, all))
-            .flatMap(versions -> versions)
+        shown
             .distinct()
             .sorted(Comparator.comparing(Version::number).reversed())
             .map(version -> json(named, ruled, version, latest.equals(Optional.of(version)), now))
@@ -152,20 +160,6 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         region -> agents.isAlive(region, now),
         (source, target) -> agents.links().whyClosed(source, target, now).isPresent(),
         now);
-  }
-
-  /** Returns each region's newest released version, which the bare name resolves to there. */
-  private static Stream<Version> newestOfRegions(ImageVersions named, List<Version> newestFirst) {
-    Map<RegionId, Version> found = new HashMap<>();
-    newestFirst.stream()
-        .filter(named::isReleased)
-        .forEach(
-            version ->
-                named
-                    .images(version.id())
-                    .filter(Image::isFinished)
-                    .forEach(image -> found.putIfAbsent(image.region(), version)));
-    return found.values().stream();
   }
 
   private NameJson.Rule json(ImageVersions named, ReplicationRule rule) {

@@ -60,8 +60,11 @@ public record ImageNameScopeFilter(AccessScope scope) {
   }
 
   private VersionJson part(VersionJson whole) {
-    return whole.withRegions(
-        whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
+    return whole
+        .withWaitsFor(whole.waitsFor().stream().filter(this::shows).toList())
+        .withRollbackObstacles(whole.rollbackObstacles().stream().filter(this::shows).toList())
+        .withRegions(
+            whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
   }
 
   // Hides the ids, key and remedy of a copy outside the scope. Uses the full constructor, so that a

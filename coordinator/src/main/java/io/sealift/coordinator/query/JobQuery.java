@@ -2,6 +2,7 @@ package io.sealift.coordinator.query;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.index.JobIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -17,6 +18,10 @@ import java.util.stream.Stream;
  *     the jobs that ended long ago. Archived jobs are not listed otherwise
  * @param region selects jobs that copy from or to this region
  * @param search a part of the id
+ * @param name selects the jobs of this image name
+ * @param version selects the jobs of this version; needs {@code name}
+ * @param byVersion merges the selected imports and copies of each version into one entry. Paging
+ *     and {@code total} then count entries
  * @param account selects the jobs of another account; only for administrators
  * @param allAccounts selects the jobs of all accounts; only for administrators
  */
@@ -24,12 +29,18 @@ public record JobQuery(
     Optional<State> state,
     Optional<RegionId> region,
     Optional<TextSearch> search,
+    Optional<String> name,
+    Optional<Integer> version,
+    Optional<Boolean> byVersion,
     Optional<AccountId> account,
     Optional<Boolean> allAccounts,
     @JsonUnwrapped PageRequest page) {
   /** All jobs that are not archived. */
   static final JobQuery ALL =
       new JobQuery(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -56,6 +67,12 @@ public record JobQuery(
     if (isArchive(state) && (region.isPresent() || search.isPresent())) {
       throw new IllegalArgumentException(
           "state: ARCHIVED cannot be used with a region or a search");
+    }
+    if (isArchive(state) && (name.isPresent() || byVersion.orElse(false))) {
+      throw new IllegalArgumentException("state: ARCHIVED cannot be used with a name or byVersion");
+    }
+    if (version.isPresent() && name.isEmpty()) {
+      throw new IllegalArgumentException("version: needs a name");
     }
   }
 
@@ -94,6 +111,11 @@ public record JobQuery(
     List<CopyJob> jobs =
         owner(caller).map(id -> index.newest(id, states)).orElseGet(() -> index.newest(states));
     return region.isEmpty() && search.isEmpty() ? jobs : jobs.stream().filter(this::wants).toList();
+  }
+
+  boolean wantsVersion(VersionId id) {
+    return name.equals(Optional.of(id.nameId().name()))
+        && version.orElse(id.number()) == id.number();
   }
 
   private boolean wants(CopyJob job) {

@@ -68,7 +68,23 @@ public final class JobReader {
     if (query.wantsPaused()) {
       found = found.stream().filter(job -> isPaused(state, job)).toList();
     }
-    return query.page().of(found, job -> json(state, job, now));
+    if (query.name().isPresent()) {
+      // A renamed image's job is found under both names.
+      found =
+          found.stream()
+              .filter(
+                  job ->
+                      job.imageVersion().filter(query::wantsVersion).isPresent()
+                          || version(state, job).filter(query::wantsVersion).isPresent())
+              .toList();
+    }
+    return query.byVersion().orElse(false)
+        ? query.page().of(VersionJobs.group(found), group -> group.json(this, state, now))
+        : query.page().of(found, job -> json(state, job, now));
+  }
+
+  TargetProgress progress(ClusterState state, TargetCopy target, Instant now) {
+    return progress.of(state, target, now);
   }
 
   private static boolean isRestartable(ClusterState state, CopyJob job) {
@@ -93,7 +109,7 @@ public final class JobReader {
     return state.job(id).filter(job -> job.account().equals(account));
   }
 
-  private JobJson json(ClusterState state, CopyJob job, Instant now) {
+  JobJson json(ClusterState state, CopyJob job, Instant now) {
     Optional<VersionId> version = version(state, job);
     return new JobJson(
         job.jobId(),
@@ -112,7 +128,8 @@ public final class JobReader {
         job.createdAt(),
         job.finishedAt(),
         Optional.empty(),
-        state.targets(job).stream().map(target -> json(state, target, now)).toList());
+        state.targets(job).stream().map(target -> json(state, target, now)).toList(),
+        Optional.empty());
   }
 
   /**
@@ -139,7 +156,7 @@ public final class JobReader {
         .findFirst();
   }
 
-  private TargetJson json(ClusterState state, TargetCopy target, Instant now) {
+  TargetJson json(ClusterState state, TargetCopy target, Instant now) {
     TargetProgress done = progress.of(state, target, now);
     return new TargetJson(
         target.region(),

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.RefusalReason;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * A user's name for an image: {@code web}, {@code web:latest}, {@code web:7}, {@code web@DIGEST},
@@ -220,12 +220,13 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
                         .formatted(
                             region,
                             version,
-                            named
-                                .images(version)
-                                .map(found -> found.region().value())
-                                .sorted()
-                                .distinct()
-                                .collect(Collectors.joining(", ")))));
+                            ShortList.of(
+                                named
+                                    .images(version)
+                                    .map(Image::region)
+                                    .sorted()
+                                    .distinct()
+                                    .toList()))));
   }
 
   /**

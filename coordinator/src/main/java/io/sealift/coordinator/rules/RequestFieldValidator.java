@@ -4,6 +4,7 @@ import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TextSanitizer;
@@ -13,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Checks the fields that users fill in, by the rules of the ECS API. Every refusal names the field.
@@ -83,7 +84,7 @@ public final class RequestFieldValidator {
   }
 
   private static String words(Set<RegionId> regions) {
-    return regions.stream().map(RegionId::value).sorted().collect(Collectors.joining(", "));
+    return ShortList.of(new TreeSet<>(regions));
   }
 
   /**

@@ -47,7 +47,8 @@ public final class MemoryCoordinator implements AutoCloseable {
   public MemoryCoordinator(Path directory, List<String> regions, TransferMode transfer) {
     this.directory = directory;
     this.regions = regions.stream().map(RegionId::new).collect(Collectors.toSet());
-    EnginePolicy policy = TestPolicies.withTransfer(TestPolicies.defaults(this.regions), transfer);
+    EnginePolicy policy =
+        TestPolicies.withTransfer(TestPolicies.reachingAll(this.regions), transfer);
     engine = new MemoryEngine(policy);
     api = start(directory, engine, policy);
     api.view
@@ -80,7 +81,9 @@ public final class MemoryCoordinator implements AutoCloseable {
     api.close();
     api =
         start(
-            directory, engine, TestPolicies.withTransfer(TestPolicies.defaults(regions), transfer));
+            directory,
+            engine,
+            TestPolicies.withTransfer(TestPolicies.reachingAll(regions), transfer));
   }
 
   public int port() {

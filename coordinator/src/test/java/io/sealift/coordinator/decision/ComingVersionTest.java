@@ -86,7 +86,13 @@ class ComingVersionTest {
             cluster.policy.catalog());
     ImageNameQuery all =
         new ImageNameQuery(
-            empty(), empty(), empty(), empty(), empty(), new PageRequest(empty(), empty()));
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            new PageRequest(empty(), empty()));
 
     NameJson named = reader.names(cluster.state, ACME, empty(), all, cluster.now).shown().get(0);
 

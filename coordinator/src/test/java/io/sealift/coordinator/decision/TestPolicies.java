@@ -15,6 +15,17 @@ import java.util.Set;
 public final class TestPolicies {
   private TestPolicies() {}
 
+  /** The defaults, but one request may copy to all regions. */
+  public static EnginePolicy reachingAll(Set<RegionId> regions) {
+    EnginePolicy policy = defaults(regions);
+    return new EnginePolicy(
+        Math.max(policy.maxTargets(), Math.min(regions.size(), EnginePolicy.MAX_TARGETS_LIMIT)),
+        policy.runningPerAccountAndRegion(),
+        policy.archiveAfter(),
+        policy.catalog(),
+        policy.knownRegions());
+  }
+
   public static EnginePolicy withRunning(EnginePolicy policy, int perAccountAndRegion) {
     return new EnginePolicy(
         policy.maxTargets(),

@@ -138,7 +138,8 @@ class PageCostTest {
 
   @Test
   void aPageOfJobsCostsNoMoreAmongMany() {
-    JobQuery query = new JobQuery(empty(), empty(), empty(), empty(), empty(), PAGE);
+    JobQuery query =
+        new JobQuery(empty(), empty(), empty(), empty(), empty(), empty(), empty(), empty(), PAGE);
 
     assertThat(cheap(() -> jobs.jobs(state, ALICE, query, NOON), MANY))
         .extracting(job -> job.jobId().value())
@@ -148,7 +149,16 @@ class PageCostTest {
   @Test
   void aPageOfFailedJobsCostsNoMoreAmongMany() {
     JobQuery query =
-        new JobQuery(Optional.of(JobQuery.State.FAILED), empty(), empty(), empty(), empty(), PAGE);
+        new JobQuery(
+            Optional.of(JobQuery.State.FAILED),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            PAGE);
 
     assertThat(cheap(() -> jobs.jobs(state, ALICE, query, NOON), MANY / 2))
         .extracting(job -> job.jobId().value())

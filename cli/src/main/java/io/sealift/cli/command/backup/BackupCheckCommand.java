@@ -10,6 +10,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupFileJson;
@@ -71,7 +72,17 @@ public final class BackupCheckCommand extends ClientCommand {
     printout.line(
         "This is the cluster's recovery key (fingerprint %s)."
             .formatted(key.publicHalf().fingerprint()));
-    printout.table(List.of("BACKUP OF", "LAST", "RESULT"), all.stream().map(Checked::row).toList());
+    if (ShortList.isLong(all)) {
+      List<Checked> failed = all.stream().filter(one -> one.failure().isPresent()).toList();
+      printout.line(
+          "%d of %d backups open; --json shows each."
+              .formatted(all.size() - failed.size(), all.size()));
+      ShortList.grouped(failed, one -> one.row().get(0), one -> one.failure().orElseThrow())
+          .forEach(printout::line);
+    } else {
+      printout.table(
+          List.of("BACKUP OF", "LAST", "RESULT"), all.stream().map(Checked::row).toList());
+    }
     if (all.stream().anyMatch(one -> one.failure().isPresent())) {
       throw CommandFailure.failed("not every machine has a backup that opens")
           .with(Remedy.of("to make new ones", "backup create"));

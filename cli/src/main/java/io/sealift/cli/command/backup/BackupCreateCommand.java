@@ -4,10 +4,13 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupState;
 import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code backup create}: triggers the automatic backups at once, and waits for them. */
@@ -26,20 +29,27 @@ public final class BackupCreateCommand extends ClientCommand {
     BackupApi.BackupsJson backups =
         BackupWaiter.settled(client, machine -> machine.state().is(BackupState.PENDING));
     printout.result(backups);
-    BackupTable.print(backups, printout);
+    if (ShortList.isLong(backups.machines())) {
+      printout.line(
+          "Backups: %s; see: %s"
+              .formatted(BackupTable.summary(backups), program().command("status", "--all")));
+    } else {
+      BackupTable.print(backups, printout);
+    }
     backups
         .machines()
         .get(0)
         .file()
         .ifPresent(file -> printout.line("The head office's last backup is " + file));
+    List<String> failures = new ArrayList<>();
     for (MachineBackupJson machine : backups.machines()) {
       if (!machine.state().is(BackupState.SAFE) && !machine.state().is(BackupState.LOCAL)) {
-        CommandErrorHandler.print(
-            err(),
+        failures.add(
             "the backup of %s is not safe: %s"
                 .formatted(machine.machine(), machine.reason().orElse("")));
         exitWith(ExitCode.FAILED);
       }
     }
+    ShortList.lines(failures).forEach(line -> CommandErrorHandler.print(err(), line));
   }
 }

@@ -6,7 +6,9 @@ import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Prints each machine's last backup, and the other machines that keep a copy of it. */
 public final class BackupTable {
@@ -19,6 +21,16 @@ public final class BackupTable {
     printout.table(
         List.of("BACKUP OF", "LAST", "STATE", "ON ANOTHER MACHINE"),
         backups.machines().stream().map(BackupTable::row).toList());
+  }
+
+  /** Counts the machines in each state, as in {@code 29 safe, 1 outdated}. */
+  public static String summary(BackupApi.BackupsJson backups) {
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    backups
+        .machines()
+        .forEach(machine -> counts.merge(DisplayText.constant(machine.state()), 1, Integer::sum));
+    return DisplayText.list(
+        counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey()).toList());
   }
 
   private static List<String> row(MachineBackupJson machine) {

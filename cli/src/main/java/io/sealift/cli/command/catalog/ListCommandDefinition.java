@@ -7,6 +7,7 @@ import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.KeyId;
+import io.sealift.model.Plurals;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.ResourceGroupJson;
@@ -77,6 +78,10 @@ public record ListCommandDefinition<A, T>(
       new Filter("limit", "N", "At most this many; all by default.");
 
   public static ListCommandDefinition<JobsJson, JobJson> jobs() {
+    return jobs(MOST_TARGETS);
+  }
+
+  static ListCommandDefinition<JobsJson, JobJson> jobs(int mostTargets) {
     return new ListCommandDefinition<>(
         JobApi.LIST_JOBS,
         JobsJson::jobs,
@@ -93,9 +98,9 @@ public record ListCommandDefinition<A, T>(
             new Column<>("ACCOUNT", JobJson::account),
             new Column<>("IMAGE", ListCommandDefinition::subject),
             new Column<>("STATE", DisplayText::state),
-            new Column<>("TO", ListCommandDefinition::targets),
+            new Column<>("TO", job -> targets(job, mostTargets)),
             created(JobJson::createdAt),
-            new Column<>("ID", JobJson::jobId)));
+            new Column<>("ID", ListCommandDefinition::id)));
   }
 
   public static ListCommandDefinition<OperationsJson, OperationJson> operations() {
@@ -250,10 +255,32 @@ public record ListCommandDefinition<A, T>(
     return key.owner().isPresent() ? key.description() : "the region's own key";
   }
 
-  private static String targets(JobJson job) {
+  /** Shows an id for a version's jobs only if it is clear which job a user would act on. */
+  private static String id(JobJson job) {
+    return job.group()
+        .filter(group -> group.openJobs() != 1)
+        .map(group -> group.jobs() + " jobs")
+        .orElse(job.jobId().value());
+  }
+
+  private static String targets(JobJson job, int most) {
     List<String> targets =
         job.targets().stream().map(target -> target.region() + progress(job, target)).toList();
-    return targets.size() > MOST_TARGETS ? targets.size() + " regions" : String.join(", ", targets);
+    if (job.group().isPresent()) {
+      JobJson.JobGroup group = job.group().get();
+      int open = group.regions() - group.available();
+      String regions = Plurals.of(group.regions(), "region");
+      return open == 0
+          ? regions
+          : "%s%s; %s"
+              .formatted(
+                  group.available() == 0 ? "" : group.available() + " of ",
+                  regions,
+                  open > most
+                      ? "%s and %d more".formatted(targets.get(0), open - 1)
+                      : String.join(", ", targets));
+    }
+    return targets.size() > most ? targets.size() + " regions" : String.join(", ", targets);
   }
 
   /**
@@ -267,6 +294,8 @@ public record ListCommandDefinition<A, T>(
     boolean isClear =
         target.state().isAnyOf(TargetStateName.AVAILABLE, TargetStateName.CANCELLED)
             || job.state().is(JobState.FAILED);
-    return isClear ? "" : " " + DisplayText.constant(target.state()) + JobWatcher.waitsFor(target);
+    return isClear && job.group().isEmpty()
+        ? ""
+        : " " + DisplayText.constant(target.state()) + JobWatcher.waitsFor(target);
   }
 }

@@ -4,8 +4,12 @@ import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ImageNames;
+import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.JobsJson;
 import io.sealift.protocol.api.JobJson;
@@ -25,6 +29,8 @@ public final class ResourceListCommand extends ClientCommand {
   private static final String REGION = "region";
   private static final String STATE = "state";
   private static final String LIMIT = "limit";
+  private static final String NAME = "name";
+  private static final String VERSION = "version";
 
   /** The number of archived jobs that the API returns per page. */
   private static final int ARCHIVE_PAGE = 100;
@@ -45,7 +51,56 @@ public final class ResourceListCommand extends ClientCommand {
         query.put(filter.name(), filter.name().equals(STATE) ? constant(value) : value);
       }
     }
-    print(listing, client, new ListFilter(query));
+    String image = spec().commandLine().getParseResult().matchedPositionalValue(0, "");
+    if (!image.isEmpty()) {
+      ImageName parts =
+          ImageName.parse(image)
+              .filter(
+                  name ->
+                      name.account().isEmpty()
+                          && name.digest().isEmpty()
+                          && !image.endsWith(":latest"))
+              .orElseThrow(
+                  () -> CommandFailure.usage("NAME: must be a name or a version, as web or web:7"));
+      query.put(NAME, parts.name());
+      parts.version().ifPresent(number -> query.put(VERSION, number));
+    }
+    if (query.containsKey(VERSION)) {
+      print(ListCommandDefinition.jobs(Integer.MAX_VALUE), client, new ListFilter(query));
+    } else {
+      print(listing, client, new ListFilter(query));
+    }
+  }
+
+  /** Fetches a list. An older coordinator cannot merge the jobs of a version, and lists each. */
+  private static <A> A fetch(
+      ApiClient client, ApiRoute<ListFilter, A> route, ListFilter filter, boolean byVersion)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      return client.call(route, byVersion ? filter.with("byVersion", true) : filter);
+    } catch (RestFailure e) {
+      if (!e.isUnknownQuery()) {
+        throw e;
+      }
+      if (filter.parameters().containsKey(NAME)) {
+        throw CommandFailure.refused(
+            "NAME: the head office cannot select jobs by name; upgrade it", e);
+      }
+      return client.call(route, filter);
+    }
+  }
+
+  private void pointToHiddenJobs(List<JobJson> jobs, boolean hasName) {
+    if (jobs.isEmpty() && hasName) {
+      note(
+          "for jobs that have ended earlier: "
+              + program().command("job list", "--state", "archived"));
+    }
+    jobs.stream()
+        .filter(job -> job.group().isPresent())
+        .findFirst()
+        .ifPresent(
+            job -> suggest("for the jobs of a version", "job list", ImageNames.version(job)));
   }
 
   private <A, T> void print(
@@ -59,7 +114,12 @@ public final class ResourceListCommand extends ClientCommand {
         hasAccounts && !isArchive ? administratorAccount(client) : Optional.empty();
     ListFilter filter = overseer.isPresent() ? selected.allAccounts() : selected;
     Map<String, String> query = filter.parameters();
-    A answer = client.call(shown.route(), filter);
+    boolean byVersion =
+        shown.route().equals(JobApi.LIST_JOBS)
+            && !printout.asJson()
+            && !isArchive
+            && !query.containsKey(VERSION);
+    A answer = fetch(client, shown.route(), filter, byVersion);
     if (answer instanceof JobsJson first && isArchive) {
       // The archive rejects requests while it is busy. Use a longer retry timeout, so that the
       // pages fetched so far are not wasted.
@@ -84,6 +144,9 @@ public final class ResourceListCommand extends ClientCommand {
         rows.stream()
             .map(row -> columns.stream().map(column -> column.text(row)).toList())
             .toList());
+    if (answer instanceof JobsJson jobs) {
+      pointToHiddenJobs(jobs.jobs(), query.containsKey(NAME));
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.AcceptedTarget;
 import io.sealift.protocol.api.JobApi.KeyCheck;
@@ -29,6 +30,7 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.StoreStatus;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,8 +76,20 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
     List<Object> targets = new ArrayList<>();
     for (AcceptedTarget target : started.targets()) {
       Optional<CopyJobId> joined = Optional.ofNullable(started.joined().get(target));
-      print(name, target, joined);
+      if (!ShortList.isLong(started.targets())) {
+        print(name, target, joined);
+      }
       targets.add(ApiJson.merged(target, Map.of("jobId", joined)));
+    }
+    if (ShortList.isLong(started.targets())) {
+      ShortList.grouped(
+              started.targets(),
+              AcceptedTarget::region,
+              target ->
+                  started.joined().containsKey(target)
+                      ? "a job already runs, and keeps its own options"
+                      : target.present() ? "up to date" : "will get " + name)
+          .forEach(printout::line);
     }
     Optional<Integer> version =
         started.targets().stream().findFirst().flatMap(AcceptedTarget::version);
@@ -95,7 +109,8 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
       printout.result(started.accepted(), result, Map.of("state", JobState.SUCCEEDED));
       return;
     }
-    started.jobs().keySet().forEach(jobId -> printout.line("job: " + jobId));
+    ShortList.lines(started.jobs().keySet().stream().map(id -> "job: " + id).toList())
+        .forEach(printout::line);
     if (!wait) {
       printout.result(started.accepted(), result);
       suggest("follow it", "job watch", started.accepted().jobId());
@@ -129,7 +144,26 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
 
   private ExitCode printPlan(PlannedJob plan, String source) {
     printout.result(plan);
-    boolean refused = false;
+    long refused = plan.targets().stream().filter(target -> target.problem().isPresent()).count();
+    ExitCode code = refused > 0 ? ExitCode.REFUSED : ExitCode.DONE;
+    if (ShortList.isLong(plan.targets())) {
+      List<PlannedTarget> sorted =
+          plan.targets().stream()
+              .sorted(
+                  Comparator.comparing((PlannedTarget target) -> target.problem().isEmpty())
+                      .thenComparing(target -> target.waitingReason().isEmpty()))
+              .toList();
+      ShortList.grouped(
+              sorted,
+              PlannedTarget::region,
+              target ->
+                  planned(target) + target.waitingReason().map(reason -> "; " + reason).orElse(""))
+          .forEach(printout::line);
+      printout.line(
+          "%d of %d regions can get it; --json shows each"
+              .formatted(sorted.size() - refused, sorted.size()));
+      return code;
+    }
     for (PlannedTarget target : plan.targets()) {
       printout.line(target.region() + ": " + planned(target));
       target.base().ifPresent(base -> printout.line("  reuses " + base.name()));
@@ -138,9 +172,8 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
       if (!route.isEmpty() && !route.equals(List.of(source, target.region().value()))) {
         printout.line("  route: " + String.join(" -> ", route));
       }
-      refused |= target.problem().isPresent();
     }
-    return refused ? ExitCode.REFUSED : ExitCode.DONE;
+    return code;
   }
 
   private String planned(PlannedTarget target) {

@@ -1,27 +1,35 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.command.version.ImageNameLookup;
 import io.sealift.cli.terminal.CommandHintFormatter;
+import io.sealift.cli.terminal.RegionProgress;
 import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionApi;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Watches a version until it has been replicated to all required regions.
@@ -37,7 +45,7 @@ record VersionReleaseWatcher(
     WaitReasonTracker waits,
     CommandHintFormatter program) {
 
-  /** How many recent versions to fetch; enough to include the watched one despite newer imports. */
+  /** How many versions to fetch from an older coordinator, which cannot select one. */
   private static final int VERSIONS = 100;
 
   /**
@@ -49,10 +57,20 @@ record VersionReleaseWatcher(
   VersionJson await() throws IOException, InterruptedException, CommandFailure {
     Map<String, String> reasons = new HashMap<>();
     RetryLoop retries = new RetryLoop(Backoff.POLL);
+    ListFilter byName = ListFilter.NONE.name(name.substring(name.indexOf('/') + 1));
+    ListFilter filter = byName.version(number);
     while (true) {
-      NameJson named =
-          ImageNameLookup.find(client.withTimeout(JobWatcher.TIMEOUT), name, VERSIONS)
-              .orElseThrow(() -> failure("was deleted"));
+      List<NameJson> found;
+      try {
+        found = client.withTimeout(JobWatcher.TIMEOUT).call(VersionApi.LIST_NAMES, filter).names();
+      } catch (RestFailure e) {
+        if (!e.isUnknownQuery() || filter.equals(byName.versions(VERSIONS))) {
+          throw e;
+        }
+        filter = byName.versions(VERSIONS);
+        continue;
+      }
+      NameJson named = found.stream().findFirst().orElseThrow(() -> failure("was deleted"));
       VersionJson version =
           named.versions().stream()
               .filter(each -> each.version() == number)
@@ -60,6 +78,7 @@ record VersionReleaseWatcher(
               .orElseThrow(() -> failure("was deleted"));
       if (isDone(named.rule(), version, reasons)) {
         // Close the progress bars first, so that the final line appears below them.
+        display.remove(name + ":" + number);
         display.close();
         named.rule().ifPresent(this::nameLeftOut);
         notes.accept(end(named, version));
@@ -75,9 +94,13 @@ record VersionReleaseWatcher(
   }
 
   private void nameLeftOut(NameJson.Rule rule) {
-    rule.regions().stream()
-        .filter(region -> region.leftOut() && region.versionsBehind() > 0)
-        .forEach(region -> notes.accept(region.region() + ": left out; it catches up by itself"));
+    List<NameJson.RuleRegion> absent =
+        rule.regions().stream()
+            .filter(region -> region.leftOut() && region.versionsBehind() > 0)
+            .toList();
+    ShortList.grouped(
+            absent, NameJson.RuleRegion::region, region -> "left out; it catches up by itself")
+        .forEach(notes);
   }
 
   /**
@@ -89,9 +112,13 @@ record VersionReleaseWatcher(
     for (VersionJson other : named.versions()) {
       if (other.state().is(VersionState.CANDIDATE)) {
         line.append(" after %s:%s".formatted(name, other.version()));
-        other.regions().stream()
-            .filter(copy -> copy.reason().isPresent())
-            .forEach(copy -> line.append("; ").append(reason(copy)));
+        if (hasManyTargets(other)) {
+          printReasons(awaited(other));
+        } else {
+          other.regions().stream()
+              .filter(copy -> copy.reason().isPresent())
+              .forEach(copy -> line.append("; ").append(reason(copy)));
+        }
       }
     }
     waits.print(line.toString());
@@ -107,13 +134,12 @@ record VersionReleaseWatcher(
                         : "%s: %d %%".formatted(copy.region(), copy.progress()))
             .toList();
     return "%s:%d waits for %s"
-        .formatted(name, number, regions.isEmpty() ? "its release" : String.join("; ", regions));
+        .formatted(name, number, regions.isEmpty() ? "its release" : ShortList.clauses(regions));
   }
 
   private static List<VersionCopy> awaited(VersionJson version) {
-    return version.regions().stream()
-        .filter(copy -> version.waitsFor().contains(copy.region()))
-        .toList();
+    Set<RegionId> lacking = Set.copyOf(version.waitsFor());
+    return version.regions().stream().filter(copy -> lacking.contains(copy.region())).toList();
   }
 
   private String end(NameJson named, VersionJson version) {
@@ -124,9 +150,43 @@ record VersionReleaseWatcher(
     }
     String reference = name + ":" + number;
     return version.state().is(VersionState.READY)
-        ? "%s is ready; after your test: %s"
-            .formatted(reference, program.command("image release", reference))
-        : reference + " is released";
+        ? "%s is ready%s; after your test: %s"
+            .formatted(reference, totals(version), program.command("image release", reference))
+        : reference + " is released" + totals(version);
+  }
+
+  /** Whether the regions besides the source are too many for a line each. */
+  private static boolean hasManyTargets(VersionJson version) {
+    return version.regions().size() - 1 > ShortList.MOST_NAMED;
+  }
+
+  private static String totals(VersionJson version) {
+    long sent = 0;
+    long total = 0;
+    for (VersionCopy copy : version.regions()) {
+      sent += copy.bytesTransferred().orElse(0L);
+      total += copy.bytesTransferred().flatMap(known -> copy.bytesTotal()).orElse(0L);
+    }
+    return hasManyTargets(version)
+        ? ": %s; %s".formatted(RegionProgress.summary(version), QuantityFormat.sent(sent, total))
+        : "";
+  }
+
+  private void printReasons(List<VersionCopy> copies) {
+    Map<String, List<RegionId>> regions = new LinkedHashMap<>();
+    for (VersionCopy copy : copies) {
+      copy.reason()
+          .ifPresent(
+              reason ->
+                  regions
+                      .computeIfAbsent(
+                          program.appendRemedy(reason, copy.remedy()), any -> new ArrayList<>())
+                      .add(copy.region()));
+    }
+    regions.forEach(
+        (reason, where) ->
+            waits.printFirst(
+                reason, ShortList.of(where) + ": " + reason, program.command("image list", name)));
   }
 
   private boolean isDone(
@@ -148,12 +208,19 @@ record VersionReleaseWatcher(
     if (version.needsUser()) {
       throw failure(
           "needs you: "
-              + awaited.stream()
-                  .filter(copy -> copy.reason().isPresent())
-                  .map(this::reason)
-                  .collect(Collectors.joining("; ")));
+              + ShortList.clauses(
+                  awaited.stream()
+                      .filter(copy -> copy.reason().isPresent())
+                      .sorted(Comparator.comparing(copy -> copy.remedy().isEmpty()))
+                      .map(this::reason)
+                      .toList()));
     }
-    show(version, awaited, reasons);
+    if (hasManyTargets(version)) {
+      printReasons(awaited);
+      display.summarize(name + ":" + number, RegionProgress.summary(version));
+    } else {
+      show(version, awaited, reasons);
+    }
     boolean isManual = rule.filter(NameJson.Rule::manual).isPresent();
     if (version.state().is(VersionState.READY)
         && !isManual

@@ -7,6 +7,7 @@ import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.JobControl;
@@ -57,9 +58,9 @@ public final class JobControlCommand extends ClientCommand {
       printout.line(
           "This job had already ended. For running ones, see: " + program().command("job list"));
     }
-    for (TargetJson each : changed.targets()) {
-      printout.line(each.region() + ": " + DisplayText.constant(each.state()));
-    }
+    ShortList.grouped(
+            changed.targets(), TargetJson::region, each -> DisplayText.constant(each.state()))
+        .forEach(printout::line);
     if (route.equals(JobApi.PAUSE_JOB)) {
       printout.line("The data that has arrived is kept until you resume the job.");
     }

@@ -5,6 +5,7 @@ import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.RecoveryApi;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +73,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
           "The report of the last restore; %s shows the present state:"
               .formatted(program().command("status")));
     }
-    restore.regions().forEach(region -> print(region));
+    print(restore.regions());
     for (OperationJson change : restore.keyChanges()) {
       printout.line(
           "%s: \"%s %s\" of account %s was unfinished; check the key, and repeat the change"
@@ -164,7 +166,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     if (!silent.isEmpty()) {
       printout.line(
           "No list of images has come from %s yet. Until then, new versions skip 1,000 numbers, because a site may have versions that the head office does not know."
-              .formatted(DisplayText.list(silent)));
+              .formatted(ShortList.of(silent)));
     }
     return restore;
   }
@@ -216,23 +218,35 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     }
   }
 
-  private void print(RegionComparison region) {
-    String name = region.region() + ": ";
+  /**
+   * Prints every difference, because the administrator must review it. Sums up the other regions.
+   */
+  private void print(List<RegionComparison> regions) {
+    List<RegionComparison> uneventful = new ArrayList<>();
+    for (RegionComparison region : regions) {
+      List<String> lines = region.operation().flatMap(OperationJson::lines).orElse(List.of());
+      if (lines.isEmpty() && ShortList.isLong(regions)) {
+        uneventful.add(region);
+      } else {
+        Stream.concat(lines.stream(), Stream.of(outcome(region)))
+            .forEach(line -> printout.line(region.region() + ": " + line));
+      }
+    }
+    uneventful.sort(Comparator.comparing(RegionComparison::compared));
+    ShortList.grouped(uneventful, RegionComparison::region, ConfirmRestoreCommand::outcome)
+        .forEach(printout::line);
+  }
+
+  private static String outcome(RegionComparison region) {
     Optional<OperationJson> operation = region.operation();
-    operation
-        .flatMap(OperationJson::lines)
-        .orElse(List.of())
-        .forEach(line -> printout.line(name + line));
     String unfinished =
         operation.isEmpty()
             ? "has not reported its images yet; it does so when its agent runs, and you have"
                 + " confirmed"
             : "is reporting its images; run this command again later";
-    printout.line(
-        name
-            + (region.compared()
-                ? operation.flatMap(OperationJson::result).orElse("has reported its images")
-                : operation.flatMap(OperationJson::failure).orElse(unfinished)));
+    return region.compared()
+        ? operation.flatMap(OperationJson::result).orElse("has reported its images")
+        : operation.flatMap(OperationJson::failure).orElse(unfinished);
   }
 
   private void printRules(RestoreJson restore) {

@@ -2,12 +2,12 @@ package io.sealift.cli.command.recovery;
 
 import io.sealift.cli.argument.ResourceArgument;
 import io.sealift.cli.command.AbstractJobWatchingCommand;
-import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageApi.RepairAccepted;
 import io.sealift.protocol.api.ImageJson;
@@ -89,7 +89,7 @@ public final class ImageRepairCommand extends AbstractJobWatchingCommand {
     if (broken.size() > 1) {
       throw CommandFailure.usage(
           "--region: name one of: "
-              + DisplayText.list(broken.stream().map(ImageJson::region).toList()));
+              + ShortList.of(broken.stream().map(ImageJson::region).toList()));
     }
     return broken.isEmpty() ? found.image() : broken.get(0);
   }

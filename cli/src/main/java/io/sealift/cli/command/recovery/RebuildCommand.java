@@ -10,6 +10,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationAccepted;
 import io.sealift.protocol.api.OperationJson;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -91,15 +91,25 @@ public final class RebuildCommand extends ClientCommand {
       }
     }
     List<OperationJson> reports = new ArrayList<>();
+    List<OperationJson> uneventful = new ArrayList<>();
     for (String region : waitingLast(client, begun)) {
       OperationJson operation =
           new OperationWaiter(this, client).awaitEnd(Objects.requireNonNull(begun.get(region)));
       reports.add(operation);
-      print(operation);
+      // Never shorten the differences, because a second rebuild would not find them again.
+      if (ShortList.isLong(begun.keySet())
+          && operation.result().isPresent()
+          && operation.lines().orElse(List.of()).isEmpty()) {
+        uneventful.add(operation);
+      } else {
+        print(operation);
+      }
       if (!OperationWaiter.succeeded(operation)) {
         failed.put(region, OperationWaiter.failure(operation));
       }
     }
+    ShortList.grouped(uneventful, OperationJson::region, each -> each.result().orElseThrow())
+        .forEach(printout::line);
     Optional<Boolean> waits =
         dryRun ? Optional.empty() : Optional.of(!client.call(RecoveryApi.GET_RESTORE).confirmed());
     if (waits.orElse(false)) {
@@ -133,17 +143,20 @@ public final class RebuildCommand extends ClientCommand {
   }
 
   /**
-   * Merges the regions' failures into one, with a line for each. The exit code is {@code FAILED}
-   * unless all failures have the same code.
+   * Merges the regions' failures into one. The exit code is {@code FAILED} unless all failures have
+   * the same code.
    */
   private static CommandFailure together(Map<String, CommandFailure> failed) {
     List<ExitCode> codes =
         failed.values().stream().map(CommandFailure::exitCode).distinct().toList();
     return new CommandFailure(
         codes.size() == 1 ? codes.get(0) : ExitCode.FAILED,
-        failed.entrySet().stream()
-            .map(each -> each.getKey() + ": " + each.getValue().getMessage())
-            .collect(Collectors.joining("\n")));
+        String.join(
+            "\n",
+            ShortList.grouped(
+                failed.entrySet(),
+                Map.Entry::getKey,
+                each -> String.valueOf(each.getValue().getMessage()))));
   }
 
   private List<String> wanted(ApiClient client) throws IOException, InterruptedException {

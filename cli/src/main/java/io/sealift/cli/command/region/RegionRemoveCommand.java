@@ -5,6 +5,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionApi.RegionRemovalJson;
 import io.sealift.protocol.api.RegionApi.RemovalQuery;
@@ -70,8 +71,12 @@ public final class RegionRemoveCommand extends ClientCommand {
                 .map(Object::toString)
                 .toList()));
     losses.onlyCopies().forEach(image -> printout.line("only copy: " + image));
-    losses.rules().forEach(name -> printout.line("named in the replication rule of " + name));
-    losses.hubOf().forEach(other -> printout.line("hub of " + other));
+    if (!losses.rules().isEmpty()) {
+      printout.line("named in the replication rule of " + ShortList.of(losses.rules()));
+    }
+    if (!losses.hubOf().isEmpty()) {
+      printout.line("hub of " + ShortList.of(losses.hubOf()));
+    }
     note(
         "After the removal, the site's agents keep serving their last view to its hosts, so its VMs"
             + " still start.");

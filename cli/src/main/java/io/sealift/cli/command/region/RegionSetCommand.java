@@ -9,6 +9,7 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.BandwidthCalendar.RateWindow;
 import io.sealift.protocol.api.RegionApi;
@@ -139,7 +140,14 @@ public final class RegionSetCommand extends ClientCommand {
         client.call(RegionApi.LIST_REGIONS).regions().stream()
             .filter(each -> regions.contains(each.region().value()))
             .toList();
-    changed.forEach(region -> print(region, onlyShows));
+    if (!onlyShows && ShortList.isLong(changed)) {
+      print(changed.get(0), false);
+      printout.line(
+          "%d more regions got the same change; see: %s"
+              .formatted(changed.size() - 1, program().command("region list")));
+    } else {
+      changed.forEach(region -> print(region, onlyShows));
+    }
     if (via != null && !via.equals(NONE)) {
       note(
           "These regions now copy only from %s, so put it into the --to of their rules too."

@@ -6,11 +6,11 @@ import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.argument.TargetRegionArgument;
 import io.sealift.cli.argument.TrustedPublishersOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.trust.TrustedKeysFile;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.NameJson.RuleRegion;
 import io.sealift.protocol.api.VersionApi;
@@ -206,15 +206,14 @@ public final class ImageReplicateCommand extends ClientCommand {
     printout.result(plan);
     print(plan);
     List<RegionId> after = ruleRegions(plan.after());
-    before.stream()
-        .filter(region -> !after.contains(region))
-        .forEach(
-            region ->
-                note(
-                    region
-                        + (dryRun
-                            ? " would leave the rule"
-                            : " is no longer in the rule, and gets no new copies")));
+    String effect =
+        dryRun ? " would leave the rule" : " is no longer in the rule, and gets no new copies";
+    List<RegionId> left = before.stream().filter(region -> !after.contains(region)).toList();
+    if (ShortList.isLong(left)) {
+      note("each of " + ShortList.of(left) + effect);
+    } else {
+      left.forEach(region -> note(region + effect));
+    }
     if (removed != null && !after.containsAll(before)) {
       note("images there stay; --keep still deletes old versions, but never a region's newest");
     }
@@ -319,13 +318,15 @@ public final class ImageReplicateCommand extends ClientCommand {
     for (int number : plan.releases()) {
       printout.line("%s %s:%s".formatted(dryRun ? "would release" : "released", name, number));
     }
+    List<String> deletions = new ArrayList<>();
     Set<Integer> deleted = new LinkedHashSet<>(plan.deletions());
     for (VersionJson version : plan.after().versions()) {
       if (deleted.remove(version.version())) {
-        printout.line("%s delete %s:%s%s".formatted(will, name, version.version(), delay(version)));
+        deletions.add("%s delete %s:%s%s".formatted(will, name, version.version(), delay(version)));
       }
     }
-    deleted.forEach(number -> printout.line("deleted %s:%s".formatted(name, number)));
+    deleted.forEach(number -> deletions.add("deleted %s:%s".formatted(name, number)));
+    ShortList.lines(deletions).forEach(printout::line);
     print(plan.regionDeletions(), will + " delete " + name, "in", " after the grace period");
   }
 
@@ -334,11 +335,12 @@ public final class ImageReplicateCommand extends ClientCommand {
     for (PlannedCopy copy : copies) {
       regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
     }
+    List<String> lines = new ArrayList<>();
     regions.forEach(
         (version, where) ->
-            printout.line(
-                "%s:%s %s %s"
-                    .formatted(start, version, preposition, DisplayText.list(where) + end)));
+            lines.add(
+                "%s:%s %s %s".formatted(start, version, preposition, ShortList.of(where) + end)));
+    ShortList.lines(lines).forEach(printout::line);
   }
 
   /**
@@ -349,11 +351,11 @@ public final class ImageReplicateCommand extends ClientCommand {
     StringBuilder text = new StringBuilder();
     ImageVersionTable.timeUntilDeletion(version, Instant.now())
         .ifPresent(time -> text.append(" " + time));
-    for (VersionCopy copy : version.regions()) {
-      copy.reason()
-          .map(reason -> program().appendRemedy(reason, copy.remedy()))
-          .ifPresent(reason -> text.append("; %s: %s".formatted(copy.region(), reason)));
-    }
+    ShortList.grouped(
+            version.regions().stream().filter(copy -> copy.reason().isPresent()).toList(),
+            VersionCopy::region,
+            copy -> program().appendRemedy(copy.reason().orElseThrow(), copy.remedy()))
+        .forEach(reason -> text.append("; ").append(reason));
     return text.toString();
   }
 }

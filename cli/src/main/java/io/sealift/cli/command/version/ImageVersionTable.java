@@ -9,6 +9,7 @@ import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.Plurals;
 import io.sealift.model.ReadableTime;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.HostReportApi.FollowerJson;
 import io.sealift.protocol.api.HostReportApi.FollowerState;
 import io.sealift.protocol.api.ImageStatus;
@@ -319,7 +320,7 @@ final class ImageVersionTable {
 
   private static String rule(NameJson.Rule rule) {
     String except =
-        rule.excluded().map(some -> " (except %s)".formatted(DisplayText.list(some))).orElse("");
+        rule.excluded().map(some -> " (except %s)".formatted(ShortList.of(some))).orElse("");
     List<String> regions =
         new ArrayList<>(rule.allRegions() ? List.of("all regions" + except) : List.of());
     for (RuleRegion region : rule.regions()) {
@@ -331,10 +332,11 @@ final class ImageVersionTable {
       }
     }
     String grace = QuantityFormat.duration(rule.graceSeconds());
-    StringBuilder kept = new StringBuilder(rule.keep().map(String::valueOf).orElse("all"));
-    rule.keepIn().forEach((region, count) -> kept.append(",%s=%d".formatted(region, count)));
+    List<String> counts = new ArrayList<>(List.of(rule.keep().map(String::valueOf).orElse("all")));
+    rule.keepIn().forEach((region, count) -> counts.add(region + "=" + count));
+    String kept = ShortList.of(counts, ",", 1 + ShortList.MOST_NAMED);
     String wait = rule.maxWaitSeconds().map(QuantityFormat::duration).orElse("forever");
-    return (regions.isEmpty() ? "no region" : String.join(", ", regions))
+    return (regions.isEmpty() ? "no region" : ShortList.of(regions))
         + (rule.keep().isEmpty() && rule.keepIn().isEmpty()
             ? "; keeps all versions"
             : "; keeps %s, deletes older ones after %s".formatted(kept, grace))

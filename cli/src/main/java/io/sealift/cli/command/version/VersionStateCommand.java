@@ -2,12 +2,12 @@ package io.sealift.cli.command.version;
 
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
@@ -101,7 +101,7 @@ public class VersionStateCommand extends ClientCommand {
               each ->
                   note(
                       "not yet in %s; hosts there keep their version until it arrives"
-                          .formatted(DisplayText.list(each.waitsFor()))));
+                          .formatted(ShortList.of(each.waitsFor()))));
     }
   }
 
@@ -184,7 +184,8 @@ public class VersionStateCommand extends ClientCommand {
         note(
             "the latest is not in %s; to copy it: %s"
                 .formatted(
-                    regions, program().command("image copy", named.name(), "--to", regions)));
+                    ShortList.of(lacking),
+                    program().command("image copy", named.name(), "--to", regions)));
       }
     }
   }

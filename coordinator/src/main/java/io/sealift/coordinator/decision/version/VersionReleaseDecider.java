@@ -14,11 +14,11 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -164,7 +164,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
         throw unconfirmed();
       }
       if (!lacking.isEmpty() && !force) {
-        String regions = lacking.stream().map(RegionId::value).collect(Collectors.joining(","));
+        String regions = ShortList.of(lacking);
         throw RefusedException.conflict(
                 FIELD, "%s is not available in %s".formatted(version.id(), regions))
             .remedy("to release it anyway", "image release", version.id(), "--force");
@@ -329,9 +329,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
                   : "%s has no earlier version that is complete in %s"
                       .formatted(
                           latest.id(),
-                          named.rollbackObstacles(earlier.get(0).id(), required()).stream()
-                              .map(RegionId::value)
-                              .collect(Collectors.joining(","))))
+                          ShortList.of(named.rollbackObstacles(earlier.get(0).id(), required()))))
           .remedy("to withdraw it anyway", "image withdraw", latest.id(), "--force");
     }
   }

@@ -6,7 +6,8 @@ import { Progress, State } from '../parts/basics.js';
 
 /** "web" and ":7 → 5 regions". A copy of a snapshot has no name. */
 export function titleParts(job) {
-  const to = job.targets.length === 1 ? job.targets[0].region : t('regions.count', { n: job.targets.length });
+  const n = job.group?.regions ?? job.targets.length;
+  const to = n === 1 && job.targets.length === 1 ? job.targets[0].region : t('regions.count', { n });
   const name = job.name && job.kind === 'REPAIR' ? `${t('kind.REPAIR')}: ${job.name}` : job.name;
   return [name || t('kind.' + job.kind), `${name && job.version ? ':' + job.version : ''} → ${to}`];
 }
@@ -17,6 +18,7 @@ const GIVEN_UP = ['CREATE_FAILED', 'CANCELLED'];
 
 /** The sums of all targets that have not failed, and the time until the last one ends. */
 export function totalOf(job) {
+  if (job.group) return { progress: job.group.progress, rate: job.group.bytesPerSecond };
   const counted = job.state === 'RUNNING' ? job.targets.filter(({ state }) => !GIVEN_UP.includes(state)) : job.targets;
   const sum = (field) => counted.reduce((all, target) => all + (target[field] || 0), 0);
   const total = sum('bytesTotal');
@@ -41,6 +43,7 @@ export function transferText(job) {
     const total = totalOf(job);
     return [rateText(total.rate), total.seconds !== undefined && t('job.eta', { time: leftText(total.seconds) })].filter(Boolean).join(' · ');
   }
+  if (job.group) return job.group.bytesTotal > 0 ? sentText(job.group.bytesTransferred, job.group.bytesTotal) : '';
   const finished = job.targets.filter(({ state, bytesTransferred }) => state === 'AVAILABLE' && bytesTransferred !== undefined);
   const sum = (field) => finished.reduce((all, target) => all + target[field], 0);
   return finished.length > 0 ? sentText(sum('bytesTransferred'), sum('bytesTotal')) : '';

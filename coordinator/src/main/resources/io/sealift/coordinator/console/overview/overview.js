@@ -27,12 +27,13 @@ const WEEK = 7 * 24 * 60 * 60 * 1000;
 
 async function load(accounts) {
   const jobs = (state, limit = MOST) => api.get('/v1/jobs', { ...accounts, state, limit });
-  const [running, failed, partial, images] = await Promise.all([
+  const [versions, running, failed, partial, images] = await Promise.all([
+    api.get('/v1/jobs', { ...accounts, state: 'RUNNING', limit: MOST, byVersion: true }),
     jobs('RUNNING', SEARCHED), jobs('FAILED'), jobs('PARTIALLY_SUCCEEDED'), api.get('/v1/names', { ...accounts, limit: 1, versions: 1 }),
   ]);
   const failures = [...failed.jobs, ...partial.jobs].filter(({ finishedAt }) => Date.now() - new Date(finishedAt) < WEEK);
   return {
-    running,
+    running: { ...running, versions },
     failures: failures.sort((one, other) => (one.finishedAt < other.finishedAt ? 1 : -1)).slice(0, MOST),
     images: images.total,
   };
@@ -77,9 +78,9 @@ function Content({ running, failures, images, regions, session, mayChange }) {
       <p>${t(mayChange ? 'images.none.next' : 'none.viewer')}</p>${mayChange && html`<${ImportCommand} />`}<//></div>`}
     ${regions.length > 0 && html`<${Sites} regions=${regions} />`}
     <${Interrupted} running=${running.jobs} failures=${failures} />
-    ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
-      <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />
-      ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
+    ${running.versions.total > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
+      <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.versions.jobs} rowKey=${(job) => job.jobId} />
+      ${running.versions.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.versions.total - MOST })}</a></p>`}</section>`}
     <${Operations} session=${session} mayChange=${mayChange} />`;
 }
 

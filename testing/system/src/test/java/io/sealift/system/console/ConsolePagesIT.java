@@ -141,6 +141,17 @@ class ConsolePagesIT {
   }
 
   @Test
+  void theJobsOfAVersionShareARowThatLeadsToItsSites() throws Exception {
+    ConsoleUser user = at("#/jobs?thirty");
+    Locator row = user.page().locator("tbody").first();
+    assertThat(row).containsText("28 of 30 done. shop-1: Creating");
+    user.examine("jobs-thirty");
+    row.locator("a").click();
+    assertThat(user.heading("Jobs of pos:7")).isVisible();
+    assertThat(user.page().locator("tbody")).hasCount(30);
+  }
+
+  @Test
   void aChangedRuleShowsItsDeletionsFirstAndKeepsItsOtherValues() throws Exception {
     ConsoleUser user = at("#/versions/web-frontend");
     user.button("Change rule").click();

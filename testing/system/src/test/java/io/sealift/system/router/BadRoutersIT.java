@@ -64,8 +64,8 @@ class BadRoutersIT {
 
   @Test
   void theDoctorFindsAHeadOfficeWithoutHairpinHealthy() {
+    assertThat(routers.office("doctor --dir site --json")).contains("9092");
     assertThat(routers.office("doctor --dir site"))
-        .contains("9092")
         .containsPattern("not checked +name .*north.example:8080.* run the doctor at a branch");
   }
 
