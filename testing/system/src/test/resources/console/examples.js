@@ -216,7 +216,7 @@
     '/v1/regions': () => ({ regions: isThirty() ? [...regions, ...shops] : regions, maxTargets: 5, program }),
     '/v1/problems': () => list('problems', problems),
     '/v1/names': (query) => list('names', names(query)),
-    '/v1/names/replicate': (query, { keep }) => ({ after: replicated(), copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),
+    '/v1/names/replicate': (query, { keep }) => ({ after: { ...replicated(), ...(!keep && { rule: { ...replicated().rule, keep, versionCost: { regionCount: 4, storedBytes: 2 ** 31, backupBytes: 1040, memoryBytes: 20480 } } }) }, copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),
     '/v1/names/hosts/remove': () => ({}),
     '/v1/lookup': (query) => {
       const found = images.find(({ imageId }) => imageId === query.get('image')) || web;

@@ -164,8 +164,8 @@ class RestoreCommandTest {
         Files.move(backUp(Map.of()), home.resolve("backups/000000009_2999-01-01T00-00-00Z.backup"));
 
     assertThat(restore().out())
-        .contains(
-            "made it at " + ReadableTime.withSeconds(SealedBackup.read(renamed).label().at()));
+        .contains("made it at " + ReadableTime.withSeconds(SealedBackup.read(renamed).label().at()))
+        .containsPattern("made it at .* \\(.*(ago|now)\\)");
   }
 
   @Test

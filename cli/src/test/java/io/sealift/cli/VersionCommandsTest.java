@@ -151,6 +151,17 @@ class VersionCommandsTest extends WithCoordinator {
   }
 
   @Test
+  void onlyARuleThatKeepsAllSaysWhatAVersionCosts() {
+    imported("web");
+
+    assertThat(run("image replicate web --to south --dry-run").out())
+        .contains(
+            "each version adds 16.4 KiB per region (2 regions); --keep N",
+            "10.0 KiB of memory and 520 B of backup");
+    assertThat(run("image replicate web --to south --keep 3").out()).doesNotContain("each version");
+  }
+
+  @Test
   void badNumbersToKeepAreRefused() {
     imported("web");
 

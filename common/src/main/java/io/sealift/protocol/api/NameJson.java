@@ -43,6 +43,7 @@ public record NameJson(
    * @param trust the trusted publisher keys; a version needs a signature from one of them. Absent
    *     if no signature is required
    * @param excluded the regions that were taken out of a rule for all regions; absent if none
+   * @param versionCost absent if all regions delete old versions, or no version is finished
    */
   public record Rule(
       boolean allRegions,
@@ -55,9 +56,21 @@ public record NameJson(
       Optional<String> transfer,
       boolean held,
       Optional<List<TrustedKey>> trust,
-      Optional<List<RegionId>> excluded) {
+      Optional<List<RegionId>> excluded,
+      Optional<VersionCost> versionCost) {
     public static final long USUAL_WAIT_SECONDS = 24 * 3600;
   }
+
+  /**
+   * The estimated lasting cost of each further version, under a rule that keeps all versions.
+   *
+   * @param regionCount how many regions keep all versions
+   * @param storedBytes in the store of each of these regions
+   * @param backupBytes in the head office's backup
+   * @param memoryBytes in the heap of each coordinator
+   */
+  public record VersionCost(
+      int regionCount, long storedBytes, long backupBytes, long memoryBytes) {}
 
   /**
    * A target region of a replication rule.

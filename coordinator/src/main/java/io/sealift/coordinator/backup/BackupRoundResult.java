@@ -171,6 +171,13 @@ record BackupRoundResult(
     return !awaitsDirectory() && excess.isEmpty();
   }
 
+  long bytesForBranches() {
+    boolean hasDirectory = copy.filter(BackupDirectoryMirror.Result::isElsewhere).isPresent();
+    return own.isEmpty() || hasDirectory || branches().findAny().isEmpty()
+        ? 0
+        : own.get(0).backup().size();
+  }
+
   private boolean awaitsDirectory() {
     return copy.isPresent() && copied().isEmpty();
   }

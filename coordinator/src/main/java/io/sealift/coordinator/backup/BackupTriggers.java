@@ -23,6 +23,7 @@ import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +33,9 @@ import java.util.stream.Stream;
  * backups.
  */
 final class BackupTriggers {
+  /** The length of each half of a {@linkplain #state state hash}, in hexadecimal digits. */
+  private static final int HALF = 16;
+
   private BackupTriggers() {}
 
   /**
@@ -58,6 +62,9 @@ final class BackupTriggers {
    * Hashes all state that triggers a new backup when it changes. The hash may appear in the
    * backup's unencrypted header, because the secrets in {@code parts} make it unguessable.
    *
+   * <p>The first half of the hash leaves out the routine changes of releases. Sites report the hash
+   * of their backup, so it shows whether a site lacks more than releases, even after a restart.
+   *
    * @param request changes each time that an administrator asks for a backup
    */
   static String state(
@@ -72,7 +79,9 @@ final class BackupTriggers {
     digest.update(json.writeValueAsBytes(parts));
     digest.update(request);
     for (Entity entity : entities) {
-      digest.update(json.writeValueAsBytes(decided(entity)));
+      for (Object part : urgentParts(entity)) {
+        digest.update(json.writeValueAsBytes(part));
+      }
     }
     for (RegionBackupStatus region : regions) {
       // Trigger a backup when a region's key ring backup switches to the new recovery key, because
@@ -87,7 +96,34 @@ final class BackupTriggers {
                   .map(last -> last.backup().label())
                   .map(label -> region.isLocal() ? label.state() : label.series())));
     }
-    return Hashes.shortName(digest.digest());
+    byte[] urgent = digest.digest();
+    digest.update(urgent);
+    for (Entity entity : entities) {
+      digest.update(json.writeValueAsBytes(decided(entity)));
+    }
+    return Hashes.shortName(urgent).substring(0, HALF)
+        + Hashes.shortName(digest.digest()).substring(HALF);
+  }
+
+  /** Whether two {@linkplain #state state hashes} differ in more than routine releases. */
+  static boolean differUrgently(String state, String other) {
+    return !state.regionMatches(0, other, 0, HALF);
+  }
+
+  /**
+   * Returns the parts of the entity that every site must get at once. That is everything except
+   * imports, releases and deletions of versions, which a restore finds again in the stores.
+   */
+  private static List<Object> urgentParts(Entity entity) {
+    if (entity instanceof Version version) {
+      return version.pinned() ? List.of(version.id()) : List.of();
+    }
+    if (entity instanceof ImageNameRecord name) {
+      return name.rule().isEmpty() && name.withdrawn().isEmpty()
+          ? List.of()
+          : List.of(name.id(), name.rule(), name.withdrawn());
+    }
+    return List.of(decided(entity));
   }
 
   /**
@@ -96,7 +132,12 @@ final class BackupTriggers {
    */
   private static Object decided(Entity entity) {
     if (entity instanceof Version version) {
-      return version.withCopies(List.of()).withExpiredAt(Map.of());
+      return version
+          .withStatus(
+              version.has(Version.Status.CANDIDATE) ? Version.Status.WAITING : version.status())
+          .withCopies(List.of())
+          .withExpiredAt(Map.of())
+          .withCreatedAt(Optional.empty());
     }
     return entity instanceof Webhook hook ? hook.webhookId() : entity;
   }

@@ -84,11 +84,12 @@ public final class ClusterBackupService implements AutoCloseable {
   private final Map<String, Instant> lagsSince = new ConcurrentHashMap<>();
   private final AtomicBoolean hasNews = new AtomicBoolean();
   private final AtomicLong requested = new AtomicLong();
-  private volatile BackupRoundResult facts;
+  private volatile BackupRoundResult facts = BackupRoundResult.NONE;
   private volatile long finished;
   private volatile Instant roundBegunAt = Instant.MAX;
 
   // The following fields are confined to the background thread that calls runRound.
+  private final BackupRotation rotation = new BackupRotation();
   private long begun;
   private Instant begunAt = Instant.MIN;
   private Set<String> ownBoots = Set.of();
@@ -111,7 +112,6 @@ public final class ClusterBackupService implements AutoCloseable {
     this.steady = steady;
     this.own = new HeadOfficeBackupScheduler(files, source, view, steady);
     this.copy = directory.map(BackupDirectoryMirror::new);
-    this.facts = BackupRoundResult.NONE;
   }
 
   public void start(SiteChannel sites) {
@@ -253,11 +253,12 @@ public final class ClusterBackupService implements AutoCloseable {
     // Send nothing before a restore is confirmed, because the sites may hold newer backups.
     boolean isConfirmed = view.read(Restore::of).map(Restore::confirmed).orElse(true);
     boolean maySend = isConfirmed && sites.owner().getAsBoolean();
+    Set<RegionId> recipients = maySend ? rotation.recipients(stored, regions, key, time) : Set.of();
     for (Map.Entry<SiteBackupSynchronizer, RegionBackupStatus> site : exchanged.entrySet()) {
       RegionBackupStatus region = site.getValue();
-      if (maySend && region.isOnline() && !region.isLocal() && region.pins(key)) {
+      if (region.isOnline()) {
         site.getKey()
-            .nextPiece(region, stored, time)
+            .nextPiece(region, recipients.contains(region.id()) ? stored : List.of(), time)
             .ifPresent(piece -> sites.sender().accept(region.id(), piece));
       }
     }
@@ -338,11 +339,14 @@ public final class ClusterBackupService implements AutoCloseable {
     return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
   }
 
-  /**
-   * Whether the head office's newest backup is ready, and only needs to be sent to a remote site.
-   */
+  /** Whether the head office's newest backup only needs to be sent to a remote site. */
   public boolean isReadyForBranches() {
     return facts.isReadyForBranches();
+  }
+
+  /** The size in bytes of the newest backup, or 0 if it does not depend on the branches. */
+  public long bytesForBranches() {
+    return facts.bytesForBranches();
   }
 
   /** The backup files that the last periodic check found. */

@@ -1,37 +1,43 @@
 package io.sealift.coordinator.backup;
 
+import io.sealift.coordinator.engine.GenerationFence;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.DigestMismatch;
-import io.sealift.coordinator.state.FollowingHost;
-import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.MessageFormatException;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.HashSet;
+import java.util.BitSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes journal records to a backup, omitting superseded values of host-triggered records such as
- * host reports and holds. Kafka compacts the journal only after an hour, so any host could
- * otherwise inflate the backup by repeating one request. Confined to one thread.
+ * Writes only the journal's live records to a backup: the last valid value of each key, in journal
+ * order. Kafka compacts the journal only after an hour, and keeps tombstones even longer. So each
+ * release, and any host that repeats a request, would otherwise inflate the backup.
+ *
+ * <p>A journal that exceeds the buffer gives a correct backup too, but some superseded records stay
+ * in it. Confined to one thread.
  */
 final class CompactingBackupWriter {
-  private static final List<String> KINDS =
-      List.of(FollowingHost.KIND, Hold.KIND, DigestMismatch.KIND);
+  /** Enough for the live records of about 8,000 images. */
+  private static final int BUFFER_BYTES = 16 << 20;
 
-  private interface DeferredWrite {
-    void write() throws IOException;
-  }
+  private static final int FILTER_BITS = 1 << 23;
 
   private final JournalBackupWriter writer;
-  private final Map<String, DeferredWrite> pending = new LinkedHashMap<>();
-  private final Set<String> written = new HashSet<>();
-  private byte[] generation = {};
+  private final GenerationFence fence = new GenerationFence();
+  private final Map<String, ProducerRecord<String, byte[]>> buffer = new LinkedHashMap<>();
+
+  /** A Bloom filter of the keys in the file. A false positive only adds a needless tombstone. */
+  private final BitSet written = new BitSet();
+
+  private long bufferedBytes;
 
   CompactingBackupWriter(JournalBackupWriter writer) {
     this.writer = writer;
@@ -40,39 +46,61 @@ final class CompactingBackupWriter {
   /**
    * Adds a journal record to the backup. Must be called in journal order. A null value is a
    * tombstone.
+   *
+   * @throws IOException also if the record's generation cannot be read
    */
   void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
-    // Flush when the engine generation changes. Readers ignore a record that follows one of a newer
-    // generation, so a buffered record must be written before the new generation starts.
-    var header = headers.lastHeader(JournalCodec.GENERATION_HEADER);
-    byte[] owner = header == null ? new byte[0] : header.value();
-    if (!Arrays.equals(owner, generation)) {
-      flush();
-      generation = owner;
+    // No client waits for the result of a command after a restore.
+    if (key.startsWith(CommandOutcome.KIND) || isFenced(key, value, headers)) {
+      return;
     }
-    if (key.startsWith(CommandOutcome.KIND)) {
-      return; // Skip command results: no client waits for them after a restore.
+    @Nullable ProducerRecord<String, byte[]> superseded = buffer.remove(key);
+    if (superseded != null) {
+      bufferedBytes -= superseded.value().length;
     }
-    if (KINDS.stream().noneMatch(key::startsWith)) {
-      writer.write(key, value, headers);
-    } else if (value == null && !written.contains(key)) {
-      pending.remove(key);
-    } else {
-      pending.put(key, () -> writer.write(key, value, headers));
+    if (value != null) {
+      // Kafka's own headers would keep the whole fetch response in memory.
+      var copy = new ProducerRecord<>(Topics.JOURNAL, key, value);
+      headers.forEach(header -> copy.headers().add(header.key(), header.value()));
+      buffer.put(key, copy);
+      bufferedBytes += value.length;
+      flushDownTo(BUFFER_BYTES);
+    } else if (written.get(filterBit(key))) {
+      writer.write(key, null, headers);
     }
   }
 
-  private void flush() throws IOException {
-    for (DeferredWrite record : pending.values()) {
-      record.write();
+  /** Whether a former owner of the engine wrote the record, so that all readers ignore it. */
+  private boolean isFenced(String key, byte @Nullable [] value, Headers headers)
+      throws IOException {
+    try {
+      return !fence.accepts(
+          JournalCodec.generation(headers),
+          key.equals(EngineClaim.KEY) ? JournalCodec.decodeToShow(value) : Optional.empty());
+    } catch (MessageFormatException e) {
+      throw new IOException("cannot read journal record %s: %s".formatted(key, e.getMessage()), e);
     }
-    written.addAll(pending.keySet());
-    pending.clear();
+  }
+
+  /** Writes the oldest records, because they are the least likely to change again. */
+  private void flushDownTo(long bytes) throws IOException {
+    Iterator<ProducerRecord<String, byte[]>> oldestFirst = buffer.values().iterator();
+    while (bufferedBytes > bytes) {
+      ProducerRecord<String, byte[]> record = oldestFirst.next();
+      oldestFirst.remove();
+      bufferedBytes -= record.value().length;
+      writer.write(record.key(), record.value(), record.headers());
+      written.set(filterBit(record.key()));
+    }
+  }
+
+  private static int filterBit(String key) {
+    return Math.floorMod(key.hashCode(), FILTER_BITS);
   }
 
   /** Writes the buffered records and the backup's end mark, and returns the number of records. */
   long end() throws IOException {
-    flush();
+    flushDownTo(0);
     return writer.end();
   }
 }

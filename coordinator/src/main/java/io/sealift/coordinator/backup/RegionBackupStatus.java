@@ -89,4 +89,14 @@ record RegionBackupStatus(
         .flatMap(BackupsChecked::held)
         .filter(held -> held.state().equals(backup.backup().label().state()));
   }
+
+  /** Empty if the region runs on the coordinator's machine, or has never reported. */
+  Optional<BackupRotation.Branch> asBranch(PublicRecoveryKey key) {
+    return report
+        .filter(any -> !isLocal)
+        .map(
+            last ->
+                new BackupRotation.Branch(
+                    id, last.held(), last.receiving().isPresent(), isOnline && pins(key)));
+  }
 }

@@ -36,12 +36,6 @@ final class SiteBackupSynchronizer {
   private static final int PIECE_BYTES = 128 << 10;
 
   /**
-   * The average bandwidth allowed for resending backups when nothing relevant has changed: 10 MB a
-   * month.
-   */
-  private static final int IDLE_BYTES_PER_SECOND = 4;
-
-  /**
    * A site's last report about its backups. It is saved in a file, because Kafka drops an offline
    * site's report after a day.
    */
@@ -200,15 +194,15 @@ final class SiteBackupSynchronizer {
   }
 
   /**
-   * Returns the next piece of the head office's backup, if the site needs one.
+   * Returns the next piece of the head office's backup, if one is due.
    *
    * @param own the head office's backups that are encrypted to the current recovery key, the newest
-   *     first
+   *     first; empty if it is not this site's turn
    */
   Optional<ViewMessage> nextPiece(
       RegionBackupStatus facts, List<StoredBackup> own, BackupClockReadings time)
       throws IOException {
-    if (own.isEmpty() || !needs(facts, own.get(0))) {
+    if (own.isEmpty()) {
       pieces.reset();
       return Optional.empty();
     }
@@ -235,17 +229,5 @@ final class SiteBackupSynchronizer {
           new ViewMessage.BackupPiece(backup.id(), (int) backup.size(), offset, data));
     }
     return Optional.empty();
-  }
-
-  /**
-   * Whether the head office's newest backup must be sent to the site. If the site has an equivalent
-   * backup, the resend interval grows with the backup's size, to limit idle traffic.
-   */
-  private static boolean needs(RegionBackupStatus facts, StoredBackup newest) {
-    long seconds =
-        Math.max(
-            BackupClockReadings.DAILY.toSeconds(), newest.backup().size() / IDLE_BYTES_PER_SECOND);
-    Instant limit = newest.backup().label().at().minusSeconds(seconds);
-    return facts.holding(newest).filter(held -> held.at().isAfter(limit)).isEmpty();
   }
 }

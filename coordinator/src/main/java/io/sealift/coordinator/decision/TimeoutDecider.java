@@ -158,9 +158,10 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     // End times are wall-clock times, so EngineClock cannot be used. Cap the wall clock near the
     // journal's last trusted reading, so that a forward jump archives nothing early.
     Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
-    state()
-        .expiry()
-        .endedBefore(certain.minus(policy().archiveAfter()))
+    Stream.concat(
+            state().expiry().endedBefore(certain.minus(policy().archiveAfter())),
+            state().expiry().ruleJobsBefore(certain.minus(policy().archiveRuleJobsAfter())))
+        .distinct()
         .filter(isSkipped.negate())
         .limit(EnginePolicy.ARCHIVED_AT_ONCE)
         .forEach(key -> expiries.add(Decision.repeated(key, () -> archive(key))));
@@ -178,9 +179,11 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
         job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
+    Duration wait =
+        job.succeededForRule() ? policy().archiveRuleJobsAfter() : policy().archiveAfter();
     // A wall clock that was behind dates the job's end too early. So also require that the job's
     // request is old enough by the engine's clock.
-    if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
+    if (request.stream().allMatch(accepted -> isOver(accepted.at(), wait))) {
       changes().archive(ArchivedJobOrOperation.of(state(), job));
       request.ifPresent(accepted -> changes().remove(accepted.key()));
     }

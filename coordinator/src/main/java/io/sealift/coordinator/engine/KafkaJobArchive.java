@@ -17,8 +17,6 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the archive. It remembers only the offset of each record, in about 150 bytes, and reads a
+ * Reads the archive. It remembers only the offset of each record, in about 200 bytes, and reads a
  * record when a user asks for it.
  */
 public final class KafkaJobArchive implements JobArchive, AutoCloseable {
+  /** Marks the successful job of a replication rule, so that indexing need not decode records. */
+  static final String RULE_JOB_HEADER = "rule-job";
+
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJobArchive.class);
   private static final TopicPartition PARTITION = new TopicPartition(Topics.ARCHIVE, 0);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -66,20 +67,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
    * The Kafka offsets of archived records, by kind (job or operation) and account. Synchronize on
    * this map for any access to it or its values.
    */
-  private final Map<String, Offsets> places = new HashMap<>();
-
-  /** The offsets of one account's jobs or operations. */
-  private record Offsets(Map<String, Long> byId, List<Long> oldestFirst) {
-    static final Offsets NONE = new Offsets(Map.of(), List.of());
-
-    void put(String id, Long offset) {
-      // The newer record replaces the older one: after a restore, a job may be archived a second
-      // time.
-      Optional.ofNullable(byId.put(id, offset))
-          .ifPresent(old -> oldestFirst.remove(Collections.binarySearch(oldestFirst, old)));
-      oldestFirst.add(offset);
-    }
-  }
+  private final Map<String, ArchiveOffsetIndex> places = new HashMap<>();
 
   public KafkaJobArchive(KafkaSettings settings, KafkaHealth health) {
     this.settings = settings;
@@ -94,10 +82,8 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
       String id = record.key().substring(end);
       synchronized (places) {
         places
-            .computeIfAbsent(
-                record.key().substring(0, end),
-                start -> new Offsets(new HashMap<>(), new ArrayList<>()))
-            .put(id, record.offset());
+            .computeIfAbsent(record.key().substring(0, end), start -> new ArchiveOffsetIndex())
+            .put(id, record.offset(), record.headers().lastHeader(RULE_JOB_HEADER) != null);
       }
     }
 
@@ -122,7 +108,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     requireCaughtUp();
     Optional<Long> offset;
     synchronized (places) {
-      offset = Optional.ofNullable(places(kind, account).byId().get(id.value()));
+      offset = places(kind, account).find(id.value());
     }
     return offset.flatMap(wanted -> read(account, List.of(wanted)).stream().findFirst());
   }
@@ -134,17 +120,15 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     int total;
     List<Long> wanted;
     synchronized (places) {
-      List<Long> all = places(CopyJob.KIND, account).oldestFirst();
+      ArchiveOffsetIndex all = places(CopyJob.KIND, account);
       total = all.size();
-      int end = Math.max(0, total - page.offset().orElse(0));
-      wanted = new ArrayList<>(all.subList(Math.max(0, end - most), end));
+      wanted = all.newestFirst(page.offset().orElse(0), most);
     }
-    Collections.reverse(wanted);
     return new PageRequest.Slice<>(read(account, wanted), total);
   }
 
-  private Offsets places(String kind, AccountId account) {
-    return places.getOrDefault(kind + account + "/", Offsets.NONE);
+  private ArchiveOffsetIndex places(String kind, AccountId account) {
+    return places.getOrDefault(kind + account + "/", new ArchiveOffsetIndex());
   }
 
   private void requireCaughtUp() {

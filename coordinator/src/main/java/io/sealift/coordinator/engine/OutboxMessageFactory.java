@@ -11,6 +11,7 @@ import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.AgentTask;
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionRateLimit;
@@ -205,7 +206,11 @@ public final class OutboxMessageFactory {
     changes.rights().forEach((right, status) -> messages.add(told(right, status)));
     messages.addAll(events.records(changes));
     for (ArchivedJobOrOperation work : changes.archived()) {
-      messages.add(new ProducerRecord<>(Topics.ARCHIVE, work.key(), archive.encode(work)));
+      var record = new ProducerRecord<>(Topics.ARCHIVE, work.key(), archive.encode(work));
+      if (work.entities().get(0) instanceof CopyJob job && job.succeededForRule()) {
+        record.headers().add(KafkaJobArchive.RULE_JOB_HEADER, new byte[0]);
+      }
+      messages.add(record);
     }
     return messages;
   }

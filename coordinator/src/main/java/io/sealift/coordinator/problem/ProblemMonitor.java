@@ -38,6 +38,7 @@ public final class ProblemMonitor implements AutoCloseable {
   private final InstantSource clock;
   private final IncrementalRuleScanner<List<ProblemFinding>> rules = new IncrementalRuleScanner<>();
   private final HostChecks hosts = new HostChecks();
+  private final CapacityChecks capacity = new CapacityChecks(Runtime.getRuntime().maxMemory());
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final BackgroundScheduler timer = new BackgroundScheduler("problems");
 
@@ -107,9 +108,16 @@ public final class ProblemMonitor implements AutoCloseable {
                       regions.agents().links().whyClosed(source, target, now).isPresent());
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
+          var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
           rules
-              .next(state, new ReplicationRuleChecks(state, regions.agents(), policy, now)::check)
+              .next(
+                  state,
+                  (named, kept) -> {
+                    capacity.measure(named, now);
+                    return ruleChecks.check(named, kept);
+                  })
               .forEach(found::addAll);
+          capacity.check(state, all, own.backups().bytesForBranches(), found);
           hosts.check(state, found);
           ReleaseSkewChecks.check(state, all, regions.agents(now), found);
           ClusterChecks.clocks(state, regions.agents(), now, found);

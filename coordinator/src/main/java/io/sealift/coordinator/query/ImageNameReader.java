@@ -3,7 +3,6 @@ package io.sealift.coordinator.query;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.rules.ReplicationPlanner.Blocked;
 import io.sealift.coordinator.rules.RetainedVersions;
@@ -23,7 +22,6 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
-import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageJson;
@@ -37,7 +35,6 @@ import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.protocol.api.VersionJsonVersionCopyBuilder;
 import io.sealift.protocol.message.CommittedSnapshot;
-import io.sealift.protocol.message.TransferMode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -109,7 +105,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         named.id().account(),
         latest.map(Version::number),
         all.size(),
-        rule.map(found -> json(named, found)),
+        rule.map(found -> ReplicationRuleJsonMapper.json(named, found, policy)),
         CatalogJsonMapper.shares(named),
         Stream.of(
                 all.stream().limit(newest), latest.stream(), candidate, newestOfRegions(named, all))
@@ -166,46 +162,6 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                     .filter(Image::isFinished)
                     .forEach(image -> found.putIfAbsent(image.region(), version)));
     return found.values().stream();
-  }
-
-  private NameJson.Rule json(ImageVersions named, ReplicationRule rule) {
-    ClusterState state = named.state();
-    List<NameJson.RuleRegion> regions = new ArrayList<>();
-    for (RegionId region : rule.regions(named.state().regions())) {
-      KeyReference chosen = rule.keyIn(region);
-      KeyReference key =
-          chosen.equals(KeyReference.DEFAULT) && policy.encrypts(region)
-              ? KeyReference.SERVICE
-              : chosen;
-      regions.add(
-          new NameJson.RuleRegion(
-              region,
-              chosen.equals(KeyReference.DEFAULT)
-                  ? Optional.empty()
-                  : Optional.of(OpenEnum.of(chosen)),
-              KeyDisplayNames.nameOf(state, key),
-              rule.optional().contains(region),
-              AwaitedRegions.leavesOut(state, rule, region),
-              named.versionsBehind(region)));
-    }
-    Map<String, Integer> keepIn = new TreeMap<>();
-    rule.keepIn().forEach((region, keep) -> keepIn.put(region.value(), keep));
-    List<NameJson.TrustedKey> trusted =
-        rule.trust().stream()
-            .map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name()))
-            .toList();
-    return new NameJson.Rule(
-        rule.allRegions(),
-        regions,
-        rule.keep(),
-        keepIn,
-        rule.maxWaitSeconds(),
-        rule.graceSeconds(),
-        rule.manual(),
-        rule.transfer().map(TransferMode::word),
-        UnconfirmedImageName.isHeld(state, named.id()),
-        trusted.isEmpty() ? Optional.empty() : Optional.of(trusted),
-        rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()));
   }
 
   private VersionJson json(

@@ -49,6 +49,9 @@ public record CopyJob(
     implements Entity, CopyJobBuilder.With {
   public static final String KIND = "job/";
 
+  /** The start of the request tokens that replication rules give their jobs. */
+  public static final String RULE_TOKEN_PREFIX = "rule-";
+
   public CopyJob {
     sourceSnapshots = List.copyOf(sourceSnapshots);
     targets = List.copyOf(targets);
@@ -76,5 +79,16 @@ public record CopyJob(
    */
   public Optional<AcceptedRequest> request(EntityLookup cluster) {
     return cluster.find(AcceptedRequest.class, AcceptedRequest.key(account, requestToken));
+  }
+
+  /**
+   * Whether a replication rule has started this job by itself, and the job has succeeded. Each
+   * release leaves one such job for each site, so they are kept for a shorter time than others.
+   */
+  public boolean succeededForRule() {
+    return state == JobState.SUCCEEDED
+        && kind == JobKind.COPY
+        && trace.isEmpty()
+        && requestToken.value().startsWith(RULE_TOKEN_PREFIX);
   }
 }

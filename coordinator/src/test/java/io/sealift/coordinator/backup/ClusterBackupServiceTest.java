@@ -406,4 +406,14 @@ class ClusterBackupServiceTest {
         .contains("BACKUP_OUTDATED south")
         .doesNotContain("BACKUP_FAILED head office");
   }
+
+  @Test
+  void theLimitOfBranchesMattersOnlyIfThereIsABranch() throws Exception {
+    assertThat(backups.bytesForBranches()).isEqualTo(backups.files().get(0).bytes());
+
+    branch.bootId = BootId.OWN;
+    rounds(1);
+
+    assertThat(backups.bytesForBranches()).isZero();
+  }
 }

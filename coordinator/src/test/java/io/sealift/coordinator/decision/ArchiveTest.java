@@ -158,4 +158,25 @@ class ArchiveTest {
 
     assertThat(cluster.state.job(target.jobId())).isPresent();
   }
+
+  @Test
+  void onlyTheSuccessfulJobsOfRulesMoveAfterADay() {
+    TestName web = new TestName();
+    web.imported();
+    web.slow.add(FakeRegions.WEST);
+    web.set(TestRule.to(SOUTH, FakeRegions.WEST));
+    CopyJobId cancelled = web.image(1, FakeRegions.WEST).jobId();
+    web.cluster.control(cancelled, Command.Action.CANCEL);
+    CopyJob succeeded = web.cluster.job(web.image(1, SOUTH).jobId());
+    web.pass(Duration.ofHours(23));
+    assertThat(web.jobs()).contains(succeeded);
+
+    web.pass(Duration.ofHours(2));
+
+    assertThat(web.jobs())
+        .map(CopyJob::jobId)
+        .containsExactlyInAnyOrder(cancelled, web.image(1, NORTH).jobId());
+    assertThat(succeeded.request(web.cluster.state)).isEmpty();
+    assertThat(web.availableIn(SOUTH)).containsExactly(1);
+  }
 }

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.Problem;
 import java.time.Instant;
@@ -20,5 +21,14 @@ public final class BackupProblems {
         .filter(Problem::needsPerson)
         .map(problem -> problem.code() + " " + problem.subject())
         .toList();
+  }
+
+  /** Returns the warnings about a heap and a backup of these sizes, in bytes. */
+  public static List<Problem> ofCapacity(ImageVersions named, long maxHeap, long backup) {
+    List<ProblemFinding> found = new ArrayList<>();
+    CapacityChecks checks = new CapacityChecks(maxHeap);
+    checks.measure(named, Instant.EPOCH);
+    checks.check(named.state(), List.of(), backup, found);
+    return RootCauseAnalysis.fold(found, CallerIdentity.NOBODY);
   }
 }

@@ -203,6 +203,7 @@ class ReplayTest {
         state.expiry().outcomesBefore(Instant.MAX).toList(),
         state.expiry().requestsBefore(Instant.MAX).toList(),
         state.expiry().endedBefore(Instant.MAX).toList(),
+        state.expiry().ruleJobsBefore(Instant.MAX).toList(),
         state.expiry().newest());
   }
 

@@ -9,7 +9,9 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.model.Plurals;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.NameJson.RuleRegion;
@@ -314,6 +316,7 @@ public final class ImageReplicateCommand extends ClientCommand {
   private void print(ReplicationPlan plan) {
     String name = plan.after().name();
     ImageVersionTable.rule(plan.after()).ifPresent(printout::line);
+    plan.after().rule().flatMap(NameJson.Rule::versionCost).ifPresent(this::printCost);
     String will = dryRun ? "would" : "will";
     print(plan.copies(), will + " copy " + name, "to", "");
     for (int number : plan.releases()) {
@@ -355,5 +358,18 @@ public final class ImageReplicateCommand extends ClientCommand {
           .ifPresent(reason -> text.append("; %s: %s".formatted(copy.region(), reason)));
     }
     return text.toString();
+  }
+
+  private void printCost(NameJson.VersionCost cost) {
+    printout.line(
+        "each version adds %s per region (%s); --keep N deletes old ones"
+            .formatted(
+                QuantityFormat.bytes(cost.storedBytes()),
+                Plurals.of(cost.regionCount(), "region")));
+    printout.line(
+        "at the head office, it adds %s of memory and %s of backup"
+            .formatted(
+                QuantityFormat.bytes(cost.memoryBytes()),
+                QuantityFormat.bytes(cost.backupBytes())));
   }
 }

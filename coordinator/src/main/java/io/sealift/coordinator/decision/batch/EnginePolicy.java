@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision.batch;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Region;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -87,5 +88,10 @@ public record EnginePolicy(
     if (runningPerAccountAndRegion < 1) {
       throw new IllegalArgumentException("limits must be 1 or more");
     }
+  }
+
+  /** Returns how long after its end a successful job of a replication rule moves to the archive. */
+  public Duration archiveRuleJobsAfter() {
+    return Collections.min(List.of(archiveAfter, Duration.ofDays(1)));
   }
 }

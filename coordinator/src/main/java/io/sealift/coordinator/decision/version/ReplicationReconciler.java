@@ -206,7 +206,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
 
   private void start(ReplicationPlanner copies, VersionId version, RegionId region) {
     if (copies.status(version, region) instanceof ReadyToStart start) {
-      RequestToken token = new RequestToken("rule-" + ids().next());
+      RequestToken token = new RequestToken(CopyJob.RULE_TOKEN_PREFIX + ids().next());
       CopyJob job = jobs().copy(version.nameId().account(), start.plan().withToken(token), token);
       record(version, region, Optional.of(new Version.Copy(region, job.jobId(), start.tries())));
     }

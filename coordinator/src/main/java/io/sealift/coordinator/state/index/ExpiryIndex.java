@@ -26,6 +26,7 @@ public final class ExpiryIndex {
   private final RosStackDeadlineIndex stackIndex;
   private final NavigableSet<TimestampedId<String>> outcomes = new TreeSet<>();
   private final NavigableSet<TimestampedId<String>> requests = new TreeSet<>();
+  private final NavigableSet<TimestampedId<String>> ruleJobs = new TreeSet<>();
   private final ChunkedSortedSet<TimestampedId<String>> ended =
       new ChunkedSortedSet<>(TimestampedId::compareTo);
 
@@ -48,6 +49,12 @@ public final class ExpiryIndex {
     }
     end(key, before).ifPresent(ended::remove);
     end(key, after).ifPresent(ended::add);
+    if (before instanceof CopyJob job && job.succeededForRule()) {
+      end(key, job).ifPresent(ruleJobs::remove);
+    }
+    if (after instanceof CopyJob job && job.succeededForRule()) {
+      end(key, job).ifPresent(ruleJobs::add);
+    }
     if (after instanceof CommandOutcome outcome) {
       outcomes.add(timed(outcome));
     } else if (after instanceof AcceptedRequest request) {
@@ -131,6 +138,17 @@ public final class ExpiryIndex {
    */
   public Stream<String> endedBefore(Instant time) {
     return before(ended, time);
+  }
+
+  /** Returns those of {@link #endedBefore} that are successful jobs of replication rules. */
+  public Stream<String> ruleJobsBefore(Instant time) {
+    return before(ruleJobs, time)
+        .filter(
+            key ->
+                state
+                    .find(CopyJob.class, key)
+                    .filter(job -> stackIndex.has(job.jobId()))
+                    .isEmpty());
   }
 
   /** Returns the latest timestamp among the indexed command outcomes and request tokens. */

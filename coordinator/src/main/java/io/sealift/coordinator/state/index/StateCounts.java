@@ -90,6 +90,11 @@ public final class StateCounts {
     return images.getOrDefault(key, 0L);
   }
 
+  /** Counts the finished images of all accounts and regions. */
+  public long finishedImages() {
+    return images.values().stream().mapToLong(Long::longValue).sum();
+  }
+
   public long holds(AccountId account) {
     return holdsOfAccounts.getOrDefault(account, Map.of()).values().stream()
         .mapToLong(Long::longValue)

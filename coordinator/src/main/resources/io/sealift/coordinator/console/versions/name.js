@@ -20,6 +20,7 @@ import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
 import { CopyState, isMoving, referenceOf, someOf, storedCopy } from './facts.js';
 import { Hosts } from './hosts.js';
+import { costText } from './rule.js';
 
 const VERSIONS = 10;
 const PAUSE = 3000;
@@ -98,7 +99,7 @@ function Rule({ named, act }) {
     ${rule ? html`<${RuleFacts} ...${rule} />` : html`<p class="soft">${t('rule.none')}</p>`}</section>`;
 }
 
-function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeconds, maxWaitSeconds, manual, transfer, trust }) {
+function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeconds, maxWaitSeconds, manual, transfer, trust, versionCost }) {
   const notes = ({ region, keyName, optional, leftOut }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional'),
     region in keepIn && t('rule.keeps', { n: keepIn[region] }), leftOut && t('rule.absent')].filter(Boolean).join(', ');
   const listed = regions.filter((each) => !allRegions || notes(each));
@@ -110,6 +111,7 @@ function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeco
     ${transfer && html`<div><dt>${t('copy.transfer')}</dt><dd>${t('transfer.' + transfer)}</dd></div>`}
     <div><dt>${t('rule.release')}</dt><dd>${t(manual ? 'rule.manual' : 'rule.automatic')}
       <div class="small soft">${maxWaitSeconds === undefined ? t('rule.waits.forever') : t('rule.waits', { time: maxWaitSeconds > 0 ? duration(maxWaitSeconds) : 0 })}</div></dd></div>
+    ${versionCost && html`<div class="whole-row"><dt>${t('rule.growth')}</dt><dd>${costText(versionCost)}</dd></div>`}
     ${trust && html`<div class="whole-row"><dt>${t('rule.trust')}</dt><dd><${SshKeys} keys=${trust} /></dd></div>`}</dl>`;
 }
 

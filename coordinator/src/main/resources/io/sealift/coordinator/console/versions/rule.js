@@ -2,7 +2,7 @@
 import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
 import { TransferField } from '../copy/options.js';
-import { ago } from '../format.js';
+import { ago, bytes } from '../format.js';
 import { t } from '../texts.js';
 import { KeyOptions, ownKeys, SERVICE_KEY } from '../keys/names.js';
 import { Alert, failureText, Field, Loading } from '../parts/basics.js';
@@ -150,6 +150,10 @@ function Target({ region, wish, keys, onWish }) {
   </div>`;
 }
 
+/** The cost of each further version under a rule that keeps all. */
+export const costText = ({ regionCount, storedBytes, backupBytes, memoryBytes }) => t('rule.cost', {
+  stored: bytes(storedBytes), total: bytes(regionCount * storedBytes), memory: bytes(memoryBytes), backup: bytes(backupBytes) });
+
 function Preview({ after: named, copies, deletions, regionDeletions = [] }) {
   const name = (version) => referenceOf(named, { version });
   const versions = [...new Set(copies.map(({ version }) => version))];
@@ -161,5 +165,6 @@ function Preview({ after: named, copies, deletions, regionDeletions = [] }) {
     ${versions.slice(0, MOST_LINES).map((version) => html`<li key=${version}>${t('rule.copies', { name: name(version), regions: regionsOf(version) })}</li>`)}
     ${versions.length > MOST_LINES && html`<li>${t('rule.copies.more', { n: versions.length - MOST_LINES })}</li>`}
     ${deleted.length === 0 ? html`<li>${t('rule.deletes.none')}</li>` : html`<li class="bad">${t('rule.deletes', { names: someOf(deleted) })}
-      ${first && t('rule.deletes.first', { when: new Date(first) > Date.now() ? ago(first) : t('now') })}</li>`}</ul>`;
+      ${first && t('rule.deletes.first', { when: new Date(first) > Date.now() ? ago(first) : t('now') })}</li>`}
+    ${named.rule?.versionCost && html`<li>${costText(named.rule.versionCost)}</li>`}</ul>`;
 }

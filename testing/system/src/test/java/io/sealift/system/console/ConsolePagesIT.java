@@ -146,6 +146,8 @@ class ConsolePagesIT {
     user.button("Change rule").click();
 
     user.choice("us-virginia").locator("input").first().uncheck();
+    user.page().locator("#rule-keep").fill("");
+    assertThat(user.page().locator(".preview")).containsText("Each version adds 2");
     user.page().locator("#rule-keep").fill("1");
 
     assertThat(user.page().locator(".preview"))

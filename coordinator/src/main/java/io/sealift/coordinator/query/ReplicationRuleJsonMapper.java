@@ -1,0 +1,65 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.rules.AwaitedRegions;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.UnconfirmedImageName;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.message.TransferMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Describes a replication rule for the API. */
+final class ReplicationRuleJsonMapper {
+  private ReplicationRuleJsonMapper() {}
+
+  static NameJson.Rule json(ImageVersions named, ReplicationRule rule, CatalogPolicy policy) {
+    ClusterState state = named.state();
+    List<NameJson.RuleRegion> regions = new ArrayList<>();
+    for (RegionId region : rule.regions(named.state().regions())) {
+      KeyReference chosen = rule.keyIn(region);
+      KeyReference key =
+          chosen.equals(KeyReference.DEFAULT) && policy.encrypts(region)
+              ? KeyReference.SERVICE
+              : chosen;
+      regions.add(
+          new NameJson.RuleRegion(
+              region,
+              chosen.equals(KeyReference.DEFAULT)
+                  ? Optional.empty()
+                  : Optional.of(OpenEnum.of(chosen)),
+              KeyDisplayNames.nameOf(state, key),
+              rule.optional().contains(region),
+              AwaitedRegions.leavesOut(state, rule, region),
+              named.versionsBehind(region)));
+    }
+    Map<String, Integer> keepIn = new TreeMap<>();
+    rule.keepIn().forEach((region, keep) -> keepIn.put(region.value(), keep));
+    List<NameJson.TrustedKey> trusted =
+        rule.trust().stream()
+            .map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name()))
+            .toList();
+    return new NameJson.Rule(
+        rule.allRegions(),
+        regions,
+        rule.keep(),
+        keepIn,
+        rule.maxWaitSeconds(),
+        rule.graceSeconds(),
+        rule.manual(),
+        rule.transfer().map(TransferMode::word),
+        UnconfirmedImageName.isHeld(state, named.id()),
+        trusted.isEmpty() ? Optional.empty() : Optional.of(trusted),
+        rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()),
+        VersionGrowth.of(named, rule).map(VersionGrowth::cost));
+  }
+}
