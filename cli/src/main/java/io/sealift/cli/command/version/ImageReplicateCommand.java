@@ -8,7 +8,9 @@ import io.sealift.cli.argument.TrustedPublishersOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.model.Plurals;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
 import io.sealift.protocol.api.NameJson;
@@ -313,6 +315,7 @@ public final class ImageReplicateCommand extends ClientCommand {
   private void print(ReplicationPlan plan) {
     String name = plan.after().name();
     ImageVersionTable.rule(plan.after()).ifPresent(printout::line);
+    plan.after().rule().flatMap(NameJson.Rule::versionCost).ifPresent(this::printCost);
     String will = dryRun ? "would" : "will";
     print(plan.copies(), will + " copy " + name, "to", "");
     for (int number : plan.releases()) {
@@ -357,5 +360,18 @@ public final class ImageReplicateCommand extends ClientCommand {
             copy -> program().appendRemedy(copy.reason().orElseThrow(), copy.remedy()))
         .forEach(reason -> text.append("; ").append(reason));
     return text.toString();
+  }
+
+  private void printCost(NameJson.VersionCost cost) {
+    printout.line(
+        "each version adds %s per region (%s); --keep N deletes old ones"
+            .formatted(
+                QuantityFormat.bytes(cost.storedBytes()),
+                Plurals.of(cost.regionCount(), "region")));
+    printout.line(
+        "at the head office, it adds %s of memory and %s of backup"
+            .formatted(
+                QuantityFormat.bytes(cost.memoryBytes()),
+                QuantityFormat.bytes(cost.backupBytes())));
   }
 }
