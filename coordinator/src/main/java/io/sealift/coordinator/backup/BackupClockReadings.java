@@ -11,7 +11,7 @@ import java.time.Instant;
  * @param certain a time that has passed even if the wall clock has jumped ahead; used to decide
  *     which backups are old enough to delete
  */
-record BackupClockReadings(Instant now, Instant steady, Instant certain) {
+public record BackupClockReadings(Instant now, Instant steady, Instant certain) {
   /** The interval at which each machine is backed up even if nothing has changed. */
   static final Duration DAILY = Duration.ofDays(1);
 

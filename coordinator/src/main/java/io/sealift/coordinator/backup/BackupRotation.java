@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The choice rests on the backups that the sites report, so a restart repeats no transfer.
  * Confined to the backup thread.
  */
-final class BackupRotation {
+public final class BackupRotation {
   /** How many sites should have each backup. Only the first one may exceed its allowance. */
   private static final int COPIES = 3;
 
@@ -47,7 +47,7 @@ final class BackupRotation {
    * @param isReceiving whether it has a part of a backup
    * @param isReady whether it is online, and accepts the head office's backups
    */
-  record Branch(RegionId id, Optional<HeldBackup> held, boolean isReceiving, boolean isReady) {
+  public record Branch(RegionId id, Optional<HeldBackup> held, boolean isReceiving, boolean isReady) {
     boolean holds(SealedBackup.Label backup) {
       return held.filter(own -> own.state().equals(backup.state())).isPresent();
     }
@@ -86,7 +86,7 @@ final class BackupRotation {
    *
    * @param bytes the size of the newest backup
    */
-  Set<RegionId> recipients(
+  public Set<RegionId> recipients(
       SealedBackup.Label newest, long bytes, List<Branch> branches, BackupClockReadings time) {
     Instant now = time.steady();
     Map<RegionId, Transfer> earlier = Map.copyOf(transfers);

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * from the stores. A site cannot change them at will, so it cannot force other sites to download
  * backups.
  */
-final class BackupTriggers {
+public final class BackupTriggers {
   /** The length of each half of a {@linkplain #state state hash}, in hexadecimal digits. */
   private static final int HALF = 16;
 
@@ -42,7 +42,7 @@ final class BackupTriggers {
    * Returns the entities that trigger a backup when they change. Only collects references, because
    * it runs under the lock of the cluster's state.
    */
-  static List<Entity> entities(ClusterState state) {
+  public static List<Entity> entities(ClusterState state) {
     return Stream.<Collection<? extends Entity>>of(
             state.all(Account.class, Account.KIND),
             state.all(Share.class, Share.KIND),
@@ -67,7 +67,7 @@ final class BackupTriggers {
    *
    * @param request changes each time that an administrator asks for a backup
    */
-  static String state(
+  public static String state(
       List<Entity> entities,
       Map<String, BackupContents> parts,
       List<RegionBackupStatus> regions,

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A journal that exceeds the buffer gives a correct backup too, but some superseded records stay
  * in it. Confined to one thread.
  */
-final class CompactingBackupWriter {
+public final class CompactingBackupWriter {
   /** Enough for the live records of about 8,000 images. */
   private static final int BUFFER_BYTES = 16 << 20;
 
@@ -39,7 +39,7 @@ final class CompactingBackupWriter {
 
   private long bufferedBytes;
 
-  CompactingBackupWriter(JournalBackupWriter writer) {
+  public CompactingBackupWriter(JournalBackupWriter writer) {
     this.writer = writer;
   }
 
@@ -49,7 +49,7 @@ final class CompactingBackupWriter {
    *
    * @throws IOException also if the record's generation cannot be read
    */
-  void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
+  public void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
     // No client waits for the result of a command after a restore.
     if (key.startsWith(CommandOutcome.KIND) || isFenced(key, value, headers)) {
       return;
@@ -99,7 +99,7 @@ final class CompactingBackupWriter {
   }
 
   /** Writes the buffered records and the backup's end mark, and returns the number of records. */
-  long end() throws IOException {
+  public long end() throws IOException {
     flushDownTo(0);
     return writer.end();
   }

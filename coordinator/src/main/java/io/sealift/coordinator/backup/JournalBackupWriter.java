@@ -13,12 +13,12 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /** Writes records to a backup file. Confined to one thread. */
-final class JournalBackupWriter {
+public final class JournalBackupWriter {
   private final DigestOutputStream digested;
   private final DataOutputStream out;
   private long records;
 
-  JournalBackupWriter(OutputStream file) throws IOException {
+  public JournalBackupWriter(OutputStream file) throws IOException {
     this.digested = new DigestOutputStream(file, Hashes.newSha256());
     this.out = new DataOutputStream(new BufferedOutputStream(digested, 1 << 16));
     out.writeInt(JournalBackupFormat.MAGIC);

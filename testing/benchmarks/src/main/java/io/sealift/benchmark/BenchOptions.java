@@ -20,6 +20,7 @@ final class BenchOptions {
   static final String NBD = "nbd";
   static final String BOOT = "boot";
   private static final String SCALE = "scale";
+private static final String FLEET = "fleet";
   private static final String LARGE_VERSION = "large-version";
 
   private static final long MIB = 1L << 20;
@@ -105,7 +106,8 @@ final class BenchOptions {
               + " Debian disk), versions (its new versions: bytes, slow links, six sites, outages,"
               + " and AES-GCM without AVX), large-version (one version with 8 GiB of data, or with"
               + " --size, in --dir), nbd (reads from image serve), boot (a boot beside a running"
-              + " copy), scale (a large cluster). Default: all but large-version and scale.")
+              + " copy), scale (a large cluster), fleet (30 sites behind NAT, as root, and a"
++ " simulated year). Default: all but large-version, scale and fleet.")
   List<String> only = List.of();
 
   /** Whether to measure a part that a quick run does only on request. */
@@ -118,6 +120,9 @@ final class BenchOptions {
     return only.contains(SCALE);
   }
 
+/** A fleet takes a quarter of an hour, so it is measured only on request. */
+boolean wantsFleet() { return only.contains(FLEET); }
+
   /** A large version needs much space, so it is measured only on request. */
   boolean wantsLargeVersion() {
     return only.contains(LARGE_VERSION);
@@ -126,7 +131,7 @@ final class BenchOptions {
   /** Whether to measure copies or commands with random images. */
   boolean wantsImages() {
     return only.isEmpty()
-        || !List.of(DEBIAN, VERSIONS, NBD, BOOT, SCALE, LARGE_VERSION).containsAll(only);
+        || !List.of(DEBIAN, VERSIONS, NBD, BOOT, SCALE, FLEET, LARGE_VERSION).containsAll(only);
   }
 
   /** Whether to measure commands. They are compared with each other, so all of them run. */

@@ -1,5 +1,6 @@
 package io.sealift.benchmark;
 
+import io.sealift.benchmark.fleet.FleetBenchmark;
 import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.measure.InterleavedRunner;
 import io.sealift.benchmark.measure.ResultGroup;
@@ -76,7 +77,8 @@ final class BenchRun {
     if (options.wantsScale()) {
       new ScaleBenchmark(options.clusterSize(), progress).measure(disk, this::add);
     }
-    return groups;
+    if (options.wantsFleet()) { new FleetBenchmark(progress, this::add).measure(fastest); }
+return groups;
   }
 
   private void measureDebian(Path parent, boolean inMemory)

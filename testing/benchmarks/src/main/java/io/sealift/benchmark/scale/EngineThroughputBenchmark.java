@@ -191,20 +191,7 @@ final class EngineThroughputBenchmark {
             engine.command(account, new Command.SubmitImport(request, Optional.empty()), tasks));
     perform(tasks);
     TargetCopy target = engine.state.target(new TargetId(job, region)).orElseThrow();
-    SnapshotId snapshot = target.snapshots().get(0);
-    List<byte[]> uploads = new ArrayList<>();
-    for (int segment = 0; segment < segments; segment++) {
-      AttemptId attempt = work.attempt();
-      TaskHeader head = new TaskHeader(new TaskId(TaskId.PREFIX + engine.newId()), 1, job, region);
-      uploads.add(
-          codec.encode(
-              new ReportMessage.SegmentSealed(
-                  head, attempt, agents.get(0), snapshot, work.receipt(segment, attempt))));
-    }
-    tasks.addAll(engine.step(uploads));
-    List<Integer> all = IntStream.range(0, segments).boxed().collect(Collectors.toList());
-    engine.command(
-        account, new Command.CompleteImport(job, List.of(new UploadedDisk(snapshot, all))), tasks);
+    engine.upload(new TargetId(job, region), account, segments, work, tasks);
     perform(tasks);
     return engine.state.image(target.imageId().orElseThrow()).orElseThrow();
   }

@@ -1,5 +1,11 @@
 package io.sealift.benchmark.scale;
 
+import io.sealift.model.RandomIdSource;
+import java.util.Base64;
+import java.util.HexFormat;
+import io.sealift.model.IdSource;
+import java.util.SplittableRandom;
+import java.util.List;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.DataKeyId;
@@ -26,7 +32,10 @@ import java.util.Optional;
 final class StubAgents {
   private static final String HASH = "ab".repeat(32);
   private static final long SEGMENT_BYTES = 64L << 20;
-  private int attempts;
+  /** Hashes and keys are random, because constants would compress better than real ones. */
+private final SplittableRandom random = new SplittableRandom(1);
+
+private final IdSource ids = new RandomIdSource();
 
   static AgentRegistered registration(
       AgentId agent, RegionId region, int slots, int freeSlots, Instant now) {
@@ -56,8 +65,12 @@ final class StubAgents {
         Optional.empty());
   }
 
-  AttemptId attempt() {
-    return new AttemptId(AttemptId.PREFIX + "%020d".formatted(++attempts));
+  byte[] randomBytes(int count) { byte[] bytes = new byte[count]; random.nextBytes(bytes); return bytes; }
+
+private String hash() { return HexFormat.of().formatHex(randomBytes(32)); }
+
+AttemptId attempt() {
+    return new AttemptId(AttemptId.PREFIX + ids.next());
   }
 
   /** A segment full of data. */
@@ -70,8 +83,7 @@ final class StubAgents {
         commit.plan().snapshotId(),
         commit.plan().geometry(),
         commit.segments().stream().map(file -> receipt(file.segment(), file.attempt())).toList(),
-        HASH,
-        4096);
+        hash(), 4096);
   }
 
   /** Returns the report of a successful attempt. */
@@ -87,8 +99,8 @@ final class StubAgents {
                   plan ->
                       new PreparedSnapshot(
                           plan.snapshotId(),
-                          new DataKeyId(DataKeyId.PREFIX + "%020d".formatted(++attempts)),
-                          new WrappedKey(new KeyId(KeyId.PREFIX + "bench"), 1, HASH)))
+                          new DataKeyId(DataKeyId.PREFIX + ids.next()),
+                          new WrappedKey(new KeyId(KeyId.PREFIX + "bench"), 1, Base64.getEncoder().encodeToString(randomBytes(60)))))
               .toList());
     }
     if (task instanceof TaskMessage.CopySegment copy) {
@@ -103,6 +115,8 @@ final class StubAgents {
       return new ReportMessage.TargetCommitted(
           task.head(), attempt, agent, commit.snapshots().stream().map(this::committed).toList());
     }
-    throw new IllegalStateException("unexpected task: " + task);
+    if (task instanceof TaskMessage.DeleteSnapshots delete) { return new ReportMessage.SnapshotsDeleted(task.head(), attempt, agent, delete.snapshots()); }
+if (task instanceof TaskMessage.VerifySnapshots) { return new ReportMessage.SnapshotsVerified(task.head(), attempt, agent, 1, 1, List.of()); }
+throw new IllegalStateException("unexpected task: " + task);
   }
 }

@@ -1,0 +1,87 @@
+package io.sealift.benchmark.fleet;
+
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.nio.file.Path;
+import io.sealift.testing.RequiresPrograms;
+import org.junit.jupiter.api.Timeout;
+import org.assertj.core.api.SoftAssertions;
+import io.sealift.benchmark.fleet.FleetNetwork.Flow;
+import io.sealift.benchmark.fleet.Fleet.Output;
+import io.sealift.benchmark.fleet.FleetScenario.StragglerResult;
+import io.sealift.benchmark.fleet.FleetScenario.FaultResult;
+import io.sealift.benchmark.fleet.FleetScenario.ReleaseCost;
+
+/**
+ * Thirty real agents behind NAT, with the real broker. Asserts counts and bytes, but no times. Joining
+ * takes minutes, so all steps share one fleet, and a failed assertion does not end the run.
+ */
+@RequiresPrograms({"ip", "nft", "tc", "setpriv", "unshare"})
+class FleetIT {
+
+  private static final int SCREEN_LINES = 24;
+  private static final String REPEATED_TASKS = "sealift_redispatches_total";
+
+  private final SoftAssertions all = new SoftAssertions();
+
+  @Test
+  @Timeout(40 * 60)
+  void thirtySitesGetEachReleaseThroughFaults(@TempDir Path work) throws Exception {
+    assumeMachine(NetworkHost.isPermitted(), "only root can create networks");
+    try (Fleet fleet = new Fleet(work)) {
+      FleetScenario scenario = new FleetScenario(fleet, work);
+
+      aSiteCostsTheSameAmongThirtyAsAmongFive(fleet, scenario);
+      aRestartMakesNoSiteOffline(scenario.restart());
+      anOutageIsOneProblem(scenario.outage());
+      stragglersHoldNobodyBack(scenario.stragglers());
+
+      all.assertThat(scenario.equalExports()).isEqualTo(FleetScenario.SITES);
+      all.assertThat(fleet.headOffice.errors()).isEmpty();
+    }
+    all.assertAll();
+  }
+
+  private void aSiteCostsTheSameAmongThirtyAsAmongFive(Fleet fleet, FleetScenario scenario) throws Exception {
+    scenario.growTo(FleetScenario.FEW_SITES);
+    ReleaseCost few = scenario.smallReleases();
+    scenario.growTo(FleetScenario.SITES);
+    SiteBytes probes = fleet.network.bytes(Flow.TO_OTHER_BRANCHES);
+    long repeated = fleet.metric(REPEATED_TASKS);
+
+    ReleaseCost many = scenario.smallReleases();
+
+    all.assertThat(many.addedBytes()).as("%s and %s", few, many).isBetween(4096.0, 100_000.0).isLessThan(1.5 * few.addedBytes());
+    all.assertThat(fleet.network.bytes(Flow.TO_OTHER_BRANCHES)).isEqualTo(probes);
+    all.assertThat(fleet.metric(REPEATED_TASKS)).as(REPEATED_TASKS).isEqualTo(repeated);
+    all.assertThat(fleet.takeSeenProblems()).isEmpty();
+    assertLines(many.waited(), 20);
+    assertLines(scenario.status().succeeded(), SCREEN_LINES);
+  }
+
+  private void aRestartMakesNoSiteOffline(FaultResult restart) {
+    all.assertThat(restart.problems()).isSubsetOf("COORDINATOR_NOT_READY cluster", "KAFKA_UNAVAILABLE cluster");
+    all.assertThat(restart.status().text()).doesNotContain("offline");
+    assertLines(restart.status(), SCREEN_LINES);
+  }
+
+  private void anOutageIsOneProblem(FaultResult outage) {
+    all.assertThat(outage.problems()).hasSize(1).noneMatch(problem -> problem.contains("shop-"));
+    all.assertThat(outage.worstData()).as("data in an outage").isBetween(1.0, 1.3);
+    assertLines(outage.status(), SCREEN_LINES);
+    assertLines(outage.waited(), 20);
+  }
+
+  private void stragglersHoldNobodyBack(StragglerResult result) {
+    all.assertThat(result.finishedSlowSites()).as("slow sites before the healthy ones").isZero();
+    // The router also counts headers. A slow machine only lowers the rate.
+    all.assertThat(result.sendRate()).as("send rate").isLessThan(1.15 * FleetScenario.SEND_RATE);
+    all.assertThat(result.release().problems()).isNotEmpty().isSubsetOf(result.absent().stream().map(site -> "NO_AGENT " + site).toList());
+    assertLines(result.release().status(), SCREEN_LINES);
+  }
+
+  private void assertLines(Output output, int most) {
+    all.assertThat(output.lines()).as("%s", output.text()).isBetween(1, most);
+  }
+}
