@@ -243,7 +243,14 @@ class CommandLineTest extends WithCoordinator {
   }
 
   @ParameterizedTest
-  @CsvSource({"50MiB, 52428800", "50M, 52428800", "64.5k, 66048", "50MB/s, 50000000", "none, 0"})
+  @CsvSource({
+    "50MiB, 52428800",
+    "50M, 52428800",
+    "64.5k, 66048",
+    "50MB/s, 50000000",
+    "20Mbit, 2500000",
+    "none, 0"
+  })
   void aLimitIsARateOrNone(String rate, long bytesPerSecond) {
     engine.hold("south");
 

@@ -63,8 +63,10 @@ public enum FailureCode {
   REGION_REMOVED(RecoveryKind.USER),
   /** The region's hub does not have the image. */
   NOT_AT_HUB(RecoveryKind.USER),
-  /** The region's bandwidth calendar allows no transfers now. */
+  /** The bandwidth calendar of the region or of its source allows no transfers now. */
   BANDWIDTH_OFF(RecoveryKind.TIME),
+  /** The source has a send limit, and serves other copies first. This never fails a copy. */
+  UPLINK_BUSY(RecoveryKind.TIME),
   /** The client of an import has stopped sending. */
   NO_DATA(RecoveryKind.USER),
   /**

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Uplink;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -82,7 +83,7 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             target.flatMap(CopyPlan.Target::version).map(VersionId::nameId),
             !bases.isEmpty());
     List<RegionId> route = HubRouting.route(state, plan.sourceSnapshots(), region);
-    Optional<Long> limit = rate(state, plan, region);
+    Optional<Long> limit = rate(state, plan, lastSource(route), region);
     Optional<Long> measured =
         agents
             .links()
@@ -160,6 +161,10 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
         .whyOff(region, clock.instant())
         .or(
             () ->
+                Uplink.between(state, lastSource(route), region)
+                    .flatMap(uplink -> uplink.whyOff(clock.instant())))
+        .or(
+            () ->
                 route.size() > 2
                     ? Optional.of("waits for hub " + lastSource(route))
                     : Optional.empty())
@@ -176,17 +181,21 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
                     .map(why -> "may wait for the source: " + why));
   }
 
-  private Optional<Long> rate(ClusterState state, CopyPlan plan, RegionId region) {
-    BandwidthCalendar calendar = RegionSettings.of(state, region).calendar();
+  private Optional<Long> rate(ClusterState state, CopyPlan plan, RegionId source, RegionId region) {
+    return Stream.of(
+            plan.maxBytesPerSecond(),
+            nextRate(RegionSettings.of(state, region).calendar())
+                .filter(rate -> !region.equals(plan.sourceRegion())),
+            Uplink.between(state, source, region).map(Uplink::calendar).flatMap(this::nextRate))
+        .flatMap(Optional::stream)
+        .min(Comparator.naturalOrder());
+  }
+
+  /** Returns the calendar's limit at the time when a copy can start. */
+  private Optional<Long> nextRate(BandwidthCalendar calendar) {
     Instant now = clock.instant();
     Instant start = calendar.isOffAt(now) ? calendar.nextChange(now).orElse(now) : now;
-    return Stream.concat(
-            plan.maxBytesPerSecond().stream(),
-            calendar
-                .rateAt(start)
-                .filter(rate -> rate > 0 && !region.equals(plan.sourceRegion()))
-                .stream())
-        .min(Comparator.naturalOrder());
+    return calendar.rateAt(start).filter(rate -> rate > 0);
   }
 
   /**

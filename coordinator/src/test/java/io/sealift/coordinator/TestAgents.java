@@ -95,6 +95,7 @@ public final class TestAgents {
         KeyProtection.DEFAULT,
         at,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -137,6 +138,7 @@ public final class TestAgents {
             Optional.empty()),
         new KeyProtection(KeyProtection.Kind.VAULT, problem.map(UntrustedText::new)),
         at,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -23,6 +23,7 @@ import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.pull.InboundLinks;
 import io.sealift.agent.pull.SourceRegionClients;
 import io.sealift.agent.server.AgentHttpServer;
+import io.sealift.agent.server.BlockPortContent;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.BlockingFutures;
 import io.sealift.agent.server.ControlServer;
@@ -195,13 +196,8 @@ final class AgentServices implements AutoCloseable {
         sources, granted, new SourceManifestCache(sources, client), client, blockClient, links);
   }
 
-  private BlockServer.Content content(CommittedSnapshots snapshots) {
-    BlockServer.BlockChecker checks =
-        (ticket, segment, block) ->
-            snapshots
-                .on(KeyAuditContext.of("check", Optional.of(ticket.jobId())))
-                .check(ticket.snapshotId(), segment, block);
-    return new BlockServer.Content(snapshots::find, patches::get, checks, memory.relays());
+  private BlockPortContent content(CommittedSnapshots snapshots) {
+    return BlockPortContent.of(snapshots, patches, memory.relays(), directives.sendLimit());
   }
 
   private UserTransferDispatcher transfers(
@@ -360,7 +356,8 @@ final class AgentServices implements AutoCloseable {
         keyProtection,
         clock.instant(),
         Optional.empty(),
-        endpoints.ports().others());
+        endpoints.ports().others(),
+        Optional.of(true));
   }
 
   /** Returns why the store does not work, or empty if it is healthy. Never blocks. */

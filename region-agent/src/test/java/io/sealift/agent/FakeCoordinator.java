@@ -157,7 +157,8 @@ final class FakeCoordinator implements AutoCloseable {
             0,
             1 << 20,
             older,
-            soon()));
+            soon(),
+            Optional.empty()));
   }
 
   String grantTicket(SourceSnapshot source, TestRegion target) {
@@ -412,6 +413,7 @@ final class FakeCoordinator implements AutoCloseable {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         real.at(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -96,6 +96,7 @@ class GrantCertificateTest {
         KeyProtection.DEFAULT,
         south.at(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -309,7 +309,15 @@ class PatchedCopyTest extends WithTwoVersions {
   private TransferTicket.Pull ticket() {
     var older = Optional.of(new TransferTicket.PatchBase(OLD, Optional.of(KEPT)));
     return new TransferTicket.Pull(
-        cluster.job, cluster.north.region, cluster.south.region, NEW, 0, 3, older, Instant.MAX);
+        cluster.job,
+        cluster.north.region,
+        cluster.south.region,
+        NEW,
+        0,
+        3,
+        older,
+        Instant.MAX,
+        Optional.empty());
   }
 
   private PatchService patchesWith(Runnable fault) {

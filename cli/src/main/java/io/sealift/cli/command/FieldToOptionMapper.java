@@ -35,6 +35,10 @@ public record FieldToOptionMapper(ParseResult parsed) {
           "--scrub-rate",
           "windows",
           "--during",
+          "maxSendBytesPerSecond",
+          "--max-send-rate",
+          "sendWindows",
+          "--send-during",
           "graceSeconds",
           "--grace");
 

@@ -55,6 +55,7 @@ final class CommandExamples {
               List.of(
                   "region set shop-1,shop-2 --via eu-hub",
                   "region set south --max-rate 20MiB --during sun=off",
+                  "region set north --max-send-rate 20Mbit",
                   "region set north --scrub-every 7d --scrub-rate 200M")),
           Map.entry("region add", List.of("region add south")),
           Map.entry(

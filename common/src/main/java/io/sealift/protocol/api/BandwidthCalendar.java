@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How fast a region may receive from other regions. Rates are bytes per second, and 0 pauses
- * transfers.
+ * How fast a region may receive from other regions, or send to them. Rates are bytes per second,
+ * and 0 pauses transfers.
  *
  * @param maxBytesPerSecond the rate limit outside all time windows; absent for no limit
  * @param windows the hours with other rates; if windows overlap, the lowest rate counts
@@ -84,17 +84,24 @@ public record BandwidthCalendar(
         .findFirst();
   }
 
-  /** Returns a message for users if the calendar allows no transfers now. */
+  /** Returns a message for users if this calendar for receiving allows no transfers now. */
   public Optional<String> whyOff(RegionId region, Instant now) {
+    return offUntil(now, "its bandwidth limit is changed")
+        .map(end -> "region %s receives nothing until %s".formatted(region, end));
+  }
+
+  /** Returns a message for users if this calendar for sending allows no transfers now. */
+  public Optional<String> whyNotSending(RegionId region, Instant now) {
+    return offUntil(now, "its send limit is changed")
+        .map(end -> "region %s sends nothing until %s".formatted(region, end));
+  }
+
+  private Optional<String> offUntil(Instant now, String never) {
     if (!isOffAt(now)) {
       return Optional.empty();
     }
     DateTimeFormatter format =
         DateTimeFormatter.ofPattern("EEE HH:mm VV", Locale.ENGLISH).withZone(ZoneId.of(zone));
-    return Optional.of(
-        "region %s receives nothing until %s"
-            .formatted(
-                region,
-                nextChange(now).map(format::format).orElse("its bandwidth limit is changed")));
+    return Optional.of(nextChange(now).map(format::format).orElse(never));
   }
 }

@@ -12,12 +12,16 @@ import java.util.Optional;
  *     calendar: 0 for nothing, or at least 65536
  * @param unlimited true removes that limit
  * @param windows replace all windows; at most 50
- * @param zone the time zone of the windows
+ * @param zone the time zone of all windows
  * @param scrubEverySeconds 0 to 31622400 seconds between the starts of two scrubs; 0 disables
  *     scrubbing
  * @param scrubBytesPerSecond the maximum read rate of a scrub; at least 1048576
  * @param maxOfflineSeconds 60 to 31622400 seconds that the site serves its hosts without a
  *     coordinator; 0 removes the limit
+ * @param maxSendBytesPerSecond what the region may send to other regions outside the time windows
+ *     for sending: 0 for nothing, or at least 65536
+ * @param sendUnlimited true removes the limit for sending outside these windows
+ * @param sendWindows replace all windows for sending; at most 50
  */
 @RecordBuilder
 public record RegionChange(
@@ -28,4 +32,7 @@ public record RegionChange(
     Optional<String> zone,
     Optional<Long> scrubEverySeconds,
     Optional<Long> scrubBytesPerSecond,
-    Optional<Long> maxOfflineSeconds) {}
+    Optional<Long> maxOfflineSeconds,
+    Optional<Long> maxSendBytesPerSecond,
+    Optional<Boolean> sendUnlimited,
+    Optional<List<BandwidthCalendar.RateWindow>> sendWindows) {}

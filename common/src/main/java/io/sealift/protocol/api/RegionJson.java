@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param limitBytesPerSecond the calendar's rate now: 0 for off, absent for no limit
  * @param maxOfflineSeconds how long the site serves its hosts without a coordinator; absent for no
  *     limit
+ * @param sendLimit absent if the region may always send at full speed
  */
 public record RegionJson(
     RegionId region,
@@ -57,7 +58,17 @@ public record RegionJson(
     Optional<RegionId> via,
     BandwidthCalendar calendar,
     Optional<Long> limitBytesPerSecond,
-    Optional<Long> maxOfflineSeconds) {
+    Optional<Long> maxOfflineSeconds,
+    Optional<SendLimit> sendLimit) {
+
+  /**
+   * How fast a region may send to all other regions together.
+   *
+   * @param bytesPerSecond the calendar's rate now: 0 for off, absent for no limit
+   * @param ignoredBy the running agents that are too old to keep the limit
+   */
+  public record SendLimit(
+      BandwidthCalendar calendar, Optional<Long> bytesPerSecond, List<String> ignoredBy) {}
 
   /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
   public record BrokenImage(

@@ -75,6 +75,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param sealBytesPerSecond measured by the self-test at start
    * @param seen the journal position of the agent's view. The head office checks it before using
    *     the agent, to detect lost journal records
+   * @param limitsSending whether the agent can keep a send limit; release 0.1.0 omits it
    */
   @RecordBuilder
   record AgentRegistered(
@@ -99,7 +100,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       KeyProtection keyProtection,
       Instant at,
       Optional<SignedJournalPosition> seen,
-      Optional<OtherAddresses> others)
+      Optional<OtherAddresses> others,
+      Optional<Boolean> limitsSending)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 

@@ -240,13 +240,19 @@ public sealed interface DirectiveMessage {
   }
 
   /**
-   * A region's rate limit and hub for incoming copies.
+   * A region's rate limits and hub.
    *
    * @param bytesPerSecond for each agent; 0 while the region receives nothing, absent without a
    *     limit
    * @param via the region's hub
+   * @param sendBytesPerSecond for each agent; 0 while the region sends nothing, absent without a
+   *     limit
    */
-  record RegionDirective(RegionId region, Optional<Long> bytesPerSecond, Optional<RegionId> via)
+  record RegionDirective(
+      RegionId region,
+      Optional<Long> bytesPerSecond,
+      Optional<RegionId> via,
+      Optional<Long> sendBytesPerSecond)
       implements DirectiveMessage {
     @Override
     public String key() {

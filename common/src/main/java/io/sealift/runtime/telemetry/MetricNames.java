@@ -246,6 +246,13 @@ public final class MetricNames {
 
   @MetricDescription(
       kind = GAUGE,
+      unit = "bytes per second",
+      tags = "region",
+      meaning = "The send limit now: 0 for off, +Inf for no limit.")
+  public static final String REGION_SEND_LIMIT = "sealift.region.send.limit";
+
+  @MetricDescription(
+      kind = GAUGE,
       tags = "region; problem",
       meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
   public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";

@@ -41,6 +41,9 @@ public sealed interface TransferTicket {
    * Allows the agents of the region {@code target} to fetch the sealed segments {@code
    * [firstSegment, endSegment)}, the manifest that names their files, and their patches against
    * {@code older}.
+   *
+   * @param background whether the transfer gets only the part of a send limit that others leave
+   *     unused
    */
   record Pull(
       CopyJobId jobId,
@@ -50,8 +53,14 @@ public sealed interface TransferTicket {
       int firstSegment,
       int endSegment,
       Optional<PatchBase> older,
-      Instant expires)
-      implements TransferTicket {}
+      Instant expires,
+      Optional<Boolean> background)
+      implements TransferTicket {
+
+    public boolean leavesRegion() {
+      return !region.equals(target);
+    }
+  }
 
   /**
    * The older version for the patches of a {@link Pull}.

@@ -220,7 +220,8 @@ final class TestMessages {
         new DirectiveMessage.CertificateRenewed(SOUTH, "-----BEGIN CERTIFICATE-----"),
         new DirectiveMessage.RegionRemoved(SOUTH),
         new DirectiveMessage.AgentAddress((AgentMessage.AgentRegistered) agents().get(0), false),
-        new DirectiveMessage.RegionDirective(SOUTH, Optional.of(65_536L), Optional.of(NORTH)),
+        new DirectiveMessage.RegionDirective(
+            SOUTH, Optional.of(65_536L), Optional.of(NORTH), Optional.empty()),
         new DirectiveMessage.RightWithdrawn(AccessRight.accessKey("ak-1")));
   }
 
@@ -247,6 +248,7 @@ final class TestMessages {
             StoreStatus.directory("/store"),
             KeyProtection.DEFAULT,
             NOON,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty()),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),

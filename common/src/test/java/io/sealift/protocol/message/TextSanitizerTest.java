@@ -136,6 +136,7 @@ class TextSanitizerTest {
                     KeyProtection.DEFAULT,
                     Instant.EPOCH,
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 200 characters");

@@ -56,7 +56,8 @@ class TicketTest {
           Optional.of(
               new TransferTicket.PatchBase(
                   new SnapshotId("s-old"), Optional.of(new SnapshotId("s-own")))),
-          EXPIRES);
+          EXPIRES,
+          Optional.empty());
 
   private static final AccessRight ACCESS_KEY = AccessRight.accessKey("ak-1");
   private static final Set<AccessRight> RIGHTS =

@@ -331,6 +331,12 @@ record AgentReportDecider(DecisionContext context) implements Decider {
       changes().remove(task.key());
       return;
     }
+    if (waits().isDueToSendLimit(task, code)) {
+      // Removing the task puts its segment back into the queue. The site keeps the blocks that it
+      // has.
+      changes().remove(task.key());
+      return;
+    }
     TargetCopy counted = target.get().withFailedAttempt();
     changes().put(counted);
     // Tries another source after repeated corrupt transfers, because a faulty source looks like a

@@ -313,16 +313,21 @@ public final class EngineDecider {
       due.addAll(clock.expiries(isSkipped));
       due.add(Decision.repeated("absent regions", () -> absences.check(changes, roster, now)));
     }
-    due.addAll(new TaskDispatcher(context(changes, now), visits).dispatches(regions));
+    TaskDispatcher dispatcher = new TaskDispatcher(context(changes, now), visits);
+    due.addAll(dispatcher.dispatches(regions));
     due.addAll(shares.decisions(changes, regions));
     for (RegionId region : regions) {
       due.add(
           Decision.repeated(
               "scrub and repairs of region " + region, () -> maintain(changes, region, now)));
     }
-    for (ImageNameId nameId : names.next(changes.state(), changes.time())) {
+    var dueNames = names.next(changes.state(), changes.time());
+    for (ImageNameId nameId : dueNames) {
       due.add(
           Decision.repeated(ImageNameRecord.KIND + nameId, () -> replicate(changes, nameId, now)));
+    }
+    if (!dueNames.isEmpty()) {
+      due.add(Decision.repeated("copies of rules", dispatcher::startRuleCopies));
     }
     due.removeIf(decision -> isSkipped.test(decision.subject()));
     return due;

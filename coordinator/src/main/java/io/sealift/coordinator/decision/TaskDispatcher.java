@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
@@ -63,13 +64,11 @@ final class TaskDispatcher implements Decider {
   List<Decision> dispatches(Collection<RegionId> visited) {
     List<Decision> dispatches = new ArrayList<>();
     Set<RegionId> regions = new LinkedHashSet<>(visited);
-    for (TargetId id : state().queue().next(policy().runningPerAccountAndRegion())) {
-      if (!Restore.awaitsComparison(state(), id.region())) {
-        dispatches.add(admission(TargetCopy.KIND + id));
-        // Dispatch work in the target's region right away, because a resumed target can start
-        // segments at once.
-        regions.add(id.region());
-      }
+    for (TargetId id : startable()) {
+      dispatches.add(admission(TargetCopy.KIND + id));
+      // Dispatch work in the target's region right away, because a resumed target can start
+      // segments at once.
+      regions.add(id.region());
     }
 
     for (RegionId region : regions) {
@@ -87,6 +86,23 @@ final class TaskDispatcher implements Decider {
       dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
     }
     return dispatches;
+  }
+
+  private List<TargetId> startable() {
+    return state().queue().next(policy().runningPerAccountAndRegion()).stream()
+        .filter(id -> !Restore.awaitsComparison(state(), id.region()))
+        .toList();
+  }
+
+  /**
+   * Starts the copies that rules have created in this batch. A later batch would need another
+   * transaction, and would write each target, its history and its image again.
+   */
+  void startRuleCopies() {
+    startable().stream()
+        .filter(id -> Version.isCopiedByRule(state(), id))
+        .toList()
+        .forEach(id -> waiting(TargetCopy.KIND + id).ifPresent(this::admit));
   }
 
   /**

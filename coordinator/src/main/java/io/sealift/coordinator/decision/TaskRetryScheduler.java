@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Uplink;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
@@ -89,6 +90,21 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
             .equals(Optional.of(region));
   }
 
+  /**
+   * Whether an attempt has ended only because of its source's send limit, which is no failure: the
+   * source is off, or has served others first until the ticket expired.
+   */
+  boolean isDueToSendLimit(AgentTask task, FailureCode code) {
+    boolean hasExpired =
+        code == FailureCode.TICKET_REFUSED
+            && task.phaseSince().plus(EnginePolicy.TICKET_VALIDITY).isBefore(engineTime());
+    return task.work() instanceof AgentTask.Segment
+        && code.isOutage()
+        && Uplink.of(state(), task.targetId())
+            .filter(uplink -> hasExpired || uplink.isOff(state()))
+            .isPresent();
+  }
+
   void heldUp(AgentTask task, TargetCopy target, FailureCode code, String reason) {
     if (!holds(task, code, reason)) {
       lifecycle().fail(target, code, reason);
@@ -133,7 +149,11 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
     // the link may be down
     // on purpose.
     boolean isOff =
-        RegionRateLimit.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
+        RegionRateLimit.of(state(), task.region()).isOff()
+            || Uplink.of(state(), task.targetId())
+                .filter(uplink -> uplink.isOff(state()))
+                .isPresent()
+            || isRuleBehindAbsentHub(task);
     Instant since =
         isOff ? engineTime() : task.outage().map(AgentTask.Outage::since).orElse(engineTime());
     if (since.plus(EnginePolicy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {

@@ -178,6 +178,7 @@ final class AgentAddressPublisher implements RecordHandler {
         KeyProtection.DEFAULT,
         Instant.EPOCH,
         Optional.empty(),
-        agent.others());
+        agent.others(),
+        Optional.empty());
   }
 }

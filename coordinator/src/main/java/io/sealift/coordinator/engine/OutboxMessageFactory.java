@@ -159,7 +159,9 @@ public final class OutboxMessageFactory {
         control(removed),
         tombstone(DirectiveMessage.StoreAccepted.KIND + id),
         control(DirectiveMessage.KeyRingAccepted.none(id)),
-        control(new DirectiveMessage.RegionDirective(id, Optional.empty(), Optional.empty())));
+        control(
+            new DirectiveMessage.RegionDirective(
+                id, Optional.empty(), Optional.empty(), Optional.empty())));
   }
 
   /**

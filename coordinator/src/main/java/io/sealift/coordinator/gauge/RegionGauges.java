@@ -70,12 +70,13 @@ record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdat
             .filter(source -> agents.links().whyClosed(source, region, now).isPresent())
             .count();
     rows.count(MetricNames.LINKS_CLOSED, tags, closed);
-    Optional<Long> limit =
-        view.read(state -> RegionSettings.of(state, region)).calendar().rateAt(now);
-    rows.rate(
-        MetricNames.REGION_LIMIT,
-        tags,
-        limit.map(Long::doubleValue).orElse(Double.POSITIVE_INFINITY));
+    RegionSettings settings = view.read(state -> RegionSettings.of(state, region));
+    addLimit(MetricNames.REGION_LIMIT, tags, settings.calendar().rateAt(now));
+    addLimit(MetricNames.REGION_SEND_LIMIT, tags, settings.sendRateAt(now));
+  }
+
+  private void addLimit(String name, Tags tags, Optional<Long> limit) {
+    rows.rate(name, tags, limit.map(Long::doubleValue).orElse(Double.POSITIVE_INFINITY));
   }
 
   private void addKeys(ClusterState state, RegionId region, Tags tags, Instant now) {

@@ -56,6 +56,7 @@ record RegionChecks(
       agents.needsUpgrade(region.region(), now).ifPresentOrElse(this::tooNew, this::noAgent);
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
+    region.sendLimit().ifPresent(this::sendLimit);
     // Also count the site as behind while a request to disable one of its keys is pending. The view
     // shows such a change only after the site has updated its key ring.
     Optional<ViewSyncTracker.SiteLag> lag =
@@ -148,6 +149,16 @@ record RegionChecks(
             ("Two machines run agent %s: the first at %s, and a second at %s, which takes no work."
                     + " Stop the one that is a clone. If you stop the first, reboot the second.")
                 .formatted(second.agentId(), second.heldAt().orElseThrow(), second.address()));
+  }
+
+  private void sendLimit(RegionJson.SendLimit limit) {
+    if (!limit.ignoredBy().isEmpty()) {
+      add(ProblemCode.SEND_LIMIT_IGNORED, "%s cannot keep its send limit")
+          .detail(
+              "These agents are too old, so they send at full speed: %s. Upgrade Sealift there."
+                  .formatted(String.join(", ", limit.ignoredBy())))
+          .warning();
+    }
   }
 
   private void tooNew(String reason) {

@@ -108,7 +108,7 @@ record ReplicationRuleChecks(
     if (copies.absence(version, region).isPresent()) {
       return anyOf(route(region).map(hop -> RootCauseAnalysis.in(hop, ProblemCode.NO_AGENT)));
     }
-    if (copies.switchedOff(region).isPresent()) {
+    if (copies.switchedOff(version, region).isPresent()) {
       return RootCauseAnalysis.NONE;
     }
     List<RegionId> sources = holders(version, copies.named());

@@ -84,7 +84,7 @@ public final class FailureAdvice {
       case REGION_RESTORED -> "The job continues by itself when the region has a running agent.";
       case REGION_REMOVED -> "If the region was only its hub, %s. Otherwise use other regions.";
       case NOT_AT_HUB -> "Get the image to the hub, then %s.";
-      case BANDWIDTH_OFF -> "Change the region's bandwidth limit, then %s.";
+      case BANDWIDTH_OFF, UPLINK_BUSY -> "Change the region's bandwidth limit, then %s.";
       case NO_DATA -> "If the import has stopped, run it again to continue, or cancel the job.";
       case NEEDS_UPGRADE ->
           "Upgrade Sealift where the reason says, the head office first, then %s.";
@@ -118,7 +118,8 @@ public final class FailureAdvice {
               + " mounts of this agent.";
       case STORE_UNAVAILABLE -> "The copy continues by itself when the store works again.";
       case NOT_AT_HUB -> "The copy starts by itself when the hub has the image.";
-      case BANDWIDTH_OFF -> "The copy continues by itself when the bandwidth limit allows it.";
+      case BANDWIDTH_OFF, UPLINK_BUSY ->
+          "The copy continues by itself when the bandwidth limit allows it.";
       default -> "The copy continues by itself when the problem is solved.";
     };
   }

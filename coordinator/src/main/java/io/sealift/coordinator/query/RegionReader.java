@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.OpenEnum;
@@ -106,7 +107,18 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         settings.via(),
         settings.calendar(),
         settings.calendar().rateAt(now),
-        settings.maxOfflineSeconds());
+        settings.maxOfflineSeconds(),
+        settings.sendCalendar().map(calendar -> sendLimit(calendar, alive, now)));
+  }
+
+  private static RegionJson.SendLimit sendLimit(
+      BandwidthCalendar calendar, List<AgentRegistered> alive, Instant now) {
+    List<String> tooOld =
+        alive.stream()
+            .filter(agent -> !agent.limitsSending().orElse(false))
+            .map(agent -> agent.agentId().value())
+            .toList();
+    return new RegionJson.SendLimit(calendar, calendar.rateAt(now), tooOld);
   }
 
   private static List<RegionJson.BrokenImage> broken(

@@ -2,12 +2,14 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Uplink;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
@@ -24,6 +26,9 @@ import java.util.Optional;
 record WaitingReasons(
     ClusterState state, LiveAgents agents, ProgressAggregator progress, Instant now) {
 
+  /** Below this rate a copy counts as waiting, because a moving average only approaches 0. */
+  private static final long STANDSTILL_BYTES_PER_SECOND = 1024;
+
   Optional<FailureJson> of(TargetCopy target) {
     return held(target)
         .or(
@@ -35,6 +40,7 @@ record WaitingReasons(
         .or(() -> closedLink(target))
         .or(() -> outage(target.id()))
         .or(() -> withoutAgent(target))
+        .or(() -> behindOthers(target))
         .or(() -> withoutData(target));
   }
 
@@ -51,8 +57,33 @@ record WaitingReasons(
         ? RegionSettings.of(state, target.region())
             .calendar()
             .whyOff(target.region(), now)
+            .or(() -> Uplink.of(state, target.id()).flatMap(uplink -> uplink.whyOff(now)))
             .map(why -> reason(FailureCode.BANDWIDTH_OFF, why))
         : Optional.empty();
+  }
+
+  private Optional<FailureJson> behindOthers(TargetCopy target) {
+    Optional<Uplink> uplink = Uplink.of(state, target.id()).filter(it -> it.isLimited(state));
+    if (uplink.isEmpty()
+        || !(target.state() instanceof TargetState.Creating)
+        || !AwaitedRegions.isOptionalCopy(state, target.id())
+        || progress.of(state, target, now).bytesPerSecond().orElse(0L)
+            >= STANDSTILL_BYTES_PER_SECOND) {
+      return Optional.empty();
+    }
+    RegionId source = uplink.get().source();
+    return state.work().openTargets().stream()
+        .filter(other -> Uplink.of(state, other.id()).equals(uplink))
+        .filter(
+            other ->
+                agents.isAlive(other.region(), now)
+                    && off(other).isEmpty()
+                    && outage(other.id()).isEmpty())
+        .filter(other -> !AwaitedRegions.isOptionalCopy(state, other.id()))
+        .findAny()
+        .map(
+            other -> "region %s has a send limit, and serves optional sites last".formatted(source))
+        .map(why -> reason(FailureCode.UPLINK_BUSY, why));
   }
 
   private Optional<FailureJson> closedLink(TargetCopy target) {

@@ -1,12 +1,16 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import java.util.List;
 import java.util.Optional;
@@ -48,5 +52,25 @@ public final class AwaitedRegions {
       return Optional.of(region);
     }
     return RegionSettings.of(state, region).via().flatMap(hub -> unjoinedOnRouteTo(state, hub));
+  }
+
+  /**
+   * Whether a rule has started this copy, but neither its region nor a region behind it is
+   * required.
+   */
+  public static boolean isOptionalCopy(ClusterState state, TargetId target) {
+    return Version.isCopiedByRule(state, target)
+        && state
+            .job(target.jobId())
+            .flatMap(CopyJob::imageVersion)
+            .flatMap(version -> new ImageVersions(state, version.nameId()).rule())
+            .filter(rule -> !servesRequired(state, rule, target.region()))
+            .isPresent();
+  }
+
+  private static boolean servesRequired(ClusterState state, ReplicationRule rule, RegionId region) {
+    return (rule.covers(region) && !rule.optional().contains(region))
+        || HubRouting.behind(state, region).stream()
+            .anyMatch(site -> servesRequired(state, rule, site));
   }
 }

@@ -49,8 +49,14 @@ public final class RegionSettingsValidator {
                 .via()
                 .filter(name -> !name.equals(NONE))
                 .map(name -> RequestFieldValidator.region("via", name, state.regions()));
+    BandwidthCalendar calendar = calendar(old.calendar(), change);
     return new RegionSettings(
-        region, via, calendar(old.calendar(), change), maxOfflineSeconds(old, change));
+        region,
+        via,
+        calendar,
+        maxOfflineSeconds(old, change),
+        sendCalendar(
+            old.sendCalendar().orElse(BandwidthCalendar.UNLIMITED), change, calendar.zone()));
   }
 
   private static Optional<Long> maxOfflineSeconds(RegionSettings old, RegionChange change) {
@@ -65,23 +71,51 @@ public final class RegionSettingsValidator {
   }
 
   private static BandwidthCalendar calendar(BandwidthCalendar old, RegionChange change) {
-    boolean unlimited = change.unlimited().orElse(false);
-    if (unlimited && change.maxBytesPerSecond().isPresent()) {
-      throw RefusedException.invalid("maxBytesPerSecond", "must not be given with unlimited");
-    }
-    change.maxBytesPerSecond().ifPresent(rate -> requireRate("maxBytesPerSecond", rate));
-    List<BandwidthCalendar.RateWindow> windows = change.windows().orElse(old.windows());
-    if (windows.size() > MAX_WINDOWS) {
-      throw RefusedException.invalid("windows", "must be at most " + MAX_WINDOWS);
-    }
-    windows.forEach(window -> requireRate("windows", window.bytesPerSecond()));
     if (change.zone().filter(zone -> !ZoneId.getAvailableZoneIds().contains(zone)).isPresent()) {
       throw RefusedException.invalid("zone", "must be a time zone, as Europe/Berlin or UTC");
     }
     return new BandwidthCalendar(
-        unlimited ? Optional.empty() : change.maxBytesPerSecond().or(old::maxBytesPerSecond),
-        windows,
+        rate("maxBytesPerSecond", change.maxBytesPerSecond(), "unlimited", change.unlimited(), old),
+        windows("windows", change.windows().orElse(old.windows())),
         change.zone().orElse(old.zone()));
+  }
+
+  private static Optional<BandwidthCalendar> sendCalendar(
+      BandwidthCalendar old, RegionChange change, String zone) {
+    Optional<Long> rate =
+        rate(
+            "maxSendBytesPerSecond",
+            change.maxSendBytesPerSecond(),
+            "sendUnlimited",
+            change.sendUnlimited(),
+            old);
+    List<BandwidthCalendar.RateWindow> windows =
+        windows("sendWindows", change.sendWindows().orElse(old.windows()));
+    return rate.isEmpty() && windows.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new BandwidthCalendar(rate, windows, zone));
+  }
+
+  private static Optional<Long> rate(
+      String field,
+      Optional<Long> rate,
+      String unlimitedField,
+      Optional<Boolean> unlimited,
+      BandwidthCalendar old) {
+    if (unlimited.orElse(false) && rate.isPresent()) {
+      throw RefusedException.invalid(field, "must not be given with " + unlimitedField);
+    }
+    rate.ifPresent(given -> requireRate(field, given));
+    return unlimited.orElse(false) ? Optional.empty() : rate.or(old::maxBytesPerSecond);
+  }
+
+  private static List<BandwidthCalendar.RateWindow> windows(
+      String field, List<BandwidthCalendar.RateWindow> windows) {
+    if (windows.size() > MAX_WINDOWS) {
+      throw RefusedException.invalid(field, "must be at most " + MAX_WINDOWS);
+    }
+    windows.forEach(window -> requireRate(field, window.bytesPerSecond()));
+    return windows;
   }
 
   private static void requireRate(String field, long rate) {

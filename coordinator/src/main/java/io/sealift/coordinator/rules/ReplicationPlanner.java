@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.Uplink;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -158,14 +159,24 @@ public record ReplicationPlanner(
         .flatMap(since -> rule.maxWaitSeconds().map(since::plusSeconds));
   }
 
-  /** Returns a blocking reason if the region's bandwidth calendar is permanently off. */
-  public Optional<Blocked> switchedOff(RegionId region) {
+  /**
+   * Returns a blocking reason if the region's bandwidth calendar, or the send limit of its copy's
+   * source, is permanently off.
+   */
+  public Optional<Blocked> switchedOff(VersionId version, RegionId region) {
     BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
-    Optional<String> why = calendar.whyOff(region, now);
-    if (why.isEmpty() || calendar.nextChange(now).isPresent()) {
-      return Optional.empty();
-    }
-    return Optional.of(new Blocked(why.get(), false));
+    Optional<Uplink> uplink =
+        named
+            .in(version, region)
+            .flatMap(image -> Uplink.of(state(), new TargetId(image.jobId(), region)));
+    return calendar
+        .whyOff(region, now)
+        .filter(why -> calendar.nextChange(now).isEmpty())
+        .or(
+            () ->
+                uplink.flatMap(
+                    it -> it.whyOff(now).filter(why -> it.calendar().nextChange(now).isEmpty())))
+        .map(why -> new Blocked(why, false));
   }
 
   /**
@@ -176,7 +187,7 @@ public record ReplicationPlanner(
     Optional<Version.Copy> last = Version.of(state(), version).copyTo(region);
     return longestAbsence(region)
         .map(absence -> new Blocked(words(absence, region), false))
-        .or(() -> switchedOff(region))
+        .or(() -> switchedOff(version, region))
         .or(
             () ->
                 last.isPresent() && status(version, region) instanceof Blocked failed

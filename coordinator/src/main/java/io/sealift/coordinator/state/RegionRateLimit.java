@@ -7,13 +7,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The rate limit from a region's bandwidth calendar that was last sent to its agents.
+ * The rate limits from a region's bandwidth calendars that were last sent to its agents.
  *
  * @param bytesPerSecond 0 if transfers are suspended, absent for no limit
  * @param agents how many agents share it
+ * @param sendShare each agent's share of the send limit, in bytes per second: 0 for off, absent for
+ *     no limit
  */
 @JsonTypeName("region-rate")
-public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, int agents)
+public record RegionRateLimit(
+    RegionId region, Optional<Long> bytesPerSecond, int agents, Optional<Long> sendShare)
     implements Entity {
   public static final String KIND = "region-rate/";
 
@@ -26,7 +29,7 @@ public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, in
   public static RegionRateLimit of(EntityLookup state, RegionId region) {
     return state
         .find(RegionRateLimit.class, KIND + region)
-        .orElseGet(() -> new RegionRateLimit(region, Optional.empty(), 1));
+        .orElseGet(() -> new RegionRateLimit(region, Optional.empty(), 1, Optional.empty()));
   }
 
   /**
@@ -36,13 +39,16 @@ public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, in
    */
   public static RegionRateLimit at(
       EntityLookup state, RegionId region, int agents, int dispatchedSegments, Instant now) {
+    RegionSettings settings = RegionSettings.of(state, region);
+    // All agents share the send limit, because a receiver may ask any of them.
+    Optional<Long> sendShare = settings.sendRateAt(now).map(rate -> rate / Math.max(1, agents));
     RegionRateLimit whole =
-        new RegionRateLimit(region, RegionSettings.of(state, region).calendar().rateAt(now), 1);
+        new RegionRateLimit(region, settings.calendar().rateAt(now), 1, sendShare);
     int segments = Math.max(whole.segmentsAtOnce(), dispatchedSegments);
     return whole.bytesPerSecond.isEmpty()
         ? whole
         : new RegionRateLimit(
-            region, whole.bytesPerSecond, Math.max(1, Math.min(agents, segments)));
+            region, whole.bytesPerSecond, Math.max(1, Math.min(agents, segments)), sendShare);
   }
 
   public static DirectiveMessage directive(EntityLookup state, RegionId region) {
@@ -50,7 +56,8 @@ public record RegionRateLimit(RegionId region, Optional<Long> bytesPerSecond, in
     return new DirectiveMessage.RegionDirective(
         region,
         rate.bytesPerSecond.map(whole -> whole / rate.agents),
-        RegionSettings.of(state, region).via());
+        RegionSettings.of(state, region).via(),
+        rate.sendShare);
   }
 
   @Override

@@ -131,7 +131,11 @@ final class ConsequencesTest extends ProblemsFixture {
     join(FAR);
     api.cluster.put(
         new RegionSettings(
-            FAR, Optional.of(WEST), new BandwidthCalendar(empty(), List.of(), "UTC"), empty()));
+            FAR,
+            Optional.of(WEST),
+            new BandwidthCalendar(empty(), List.of(), "UTC"),
+            empty(),
+            Optional.empty()));
     offline(WEST, EAST, FAR);
 
     assertThat(listed(ALICE_KEY)).containsExactly("NO_AGENT west");
@@ -142,7 +146,11 @@ final class ConsequencesTest extends ProblemsFixture {
     join(FAR);
     api.cluster.put(
         new RegionSettings(
-            FAR, empty(), new BandwidthCalendar(Optional.of(0L), List.of(), "UTC"), empty()));
+            FAR,
+            empty(),
+            new BandwidthCalendar(Optional.of(0L), List.of(), "UTC"),
+            empty(),
+            Optional.empty()));
     offline(WEST, EAST, FAR);
 
     assertThat(listed(ALICE_KEY)).containsExactly("NO_AGENT west", "RELEASE_BLOCKED alice/m-web");

@@ -170,7 +170,7 @@ final class ProblemsTest extends ProblemsFixture {
             empty()));
     assertThat(listed(ALICE_KEY)).isEmpty();
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
-    api.cluster.put(new RegionSettings(WEST, empty(), off, empty()));
+    api.cluster.put(new RegionSettings(WEST, empty(), off, empty(), Optional.empty()));
     assertThat(problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED).path("detail").asText())
         .contains("until its bandwidth limit is changed");
     api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 0, Optional.empty()));
@@ -406,5 +406,20 @@ final class ProblemsTest extends ProblemsFixture {
             "sealift_problems{code=\"STORE_UNKNOWN\",severity=\"NEEDS_PERSON\"} 1",
             "sealift_problems{code=\"RULE_STUCK\",severity=\"NEEDS_PERSON\"} 0",
             "sealift_problems{code=\"NO_AGENT\",severity=\"NEEDS_PERSON\"} 0");
+  }
+
+  @Test
+  void anAgentThatCannotKeepTheSendLimitIsNamed() throws Exception {
+    var limit = new BandwidthCalendar(Optional.of(1L << 20), List.of(), "UTC");
+    api.cluster.put(
+        new RegionSettings(
+            WEST, empty(), BandwidthCalendar.UNLIMITED, empty(), Optional.of(limit)));
+    api.agents.recordRegistration(TestAgents.agent("a-old", WEST, 1, 1, NOW), NOW);
+    api.agents.recordRegistration(
+        TestAgents.agent("a-new", WEST, 1, 1, NOW).withLimitsSending(Optional.of(true)), NOW);
+
+    assertThat(problem(ALICE_KEY, ProblemCode.SEND_LIMIT_IGNORED).path("detail").asText())
+        .contains("a-old")
+        .doesNotContain("a-new");
   }
 }

@@ -45,7 +45,8 @@ class AbsentRegionTest {
 
   private void via(RegionId region, RegionId hub) {
     RegionSettings settings =
-        new RegionSettings(region, Optional.of(hub), BandwidthCalendar.UNLIMITED, empty());
+        new RegionSettings(
+            region, Optional.of(hub), BandwidthCalendar.UNLIMITED, empty(), Optional.empty());
     cluster.state.apply(settings.key(), settings);
   }
 

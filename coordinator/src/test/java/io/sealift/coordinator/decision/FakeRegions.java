@@ -140,7 +140,11 @@ final class FakeRegions {
 
   /** The older version that the task's ticket names for patches. */
   Optional<TransferTicket.PatchBase> pairOf(TaskMessage.CopySegment task) {
-    return ((TransferTicket.Pull) Objects.requireNonNull(signed.get(task.pullTicket()))).older();
+    return ticketOf(task).older();
+  }
+
+  TransferTicket.Pull ticketOf(TaskMessage.CopySegment task) {
+    return (TransferTicket.Pull) Objects.requireNonNull(signed.get(task.pullTicket()));
   }
 
   void pass(Duration time) {

@@ -220,7 +220,7 @@ final class TestRecovery {
         "suspended-region",
         new SuspendedRight.SuspendedRegion(south),
         "region-rate",
-        new RegionRateLimit(south, Optional.of(65_536L), 2),
+        new RegionRateLimit(south, Optional.of(65_536L), 2, Optional.empty()),
         "region-settings",
         new RegionSettings(
             south,
@@ -230,7 +230,8 @@ final class TestRecovery {
                 List.of(
                     new BandwidthCalendar.RateWindow(WeeklyHours.parse("mon-fri 08:00-18:00"), 0)),
                 "Europe/Berlin"),
-            Optional.of(3600L)),
+            Optional.of(3600L),
+            Optional.empty()),
         "join-tokens",
         new JoinTokens(
             south,

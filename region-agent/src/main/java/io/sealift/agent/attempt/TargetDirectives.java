@@ -2,6 +2,7 @@ package io.sealift.agent.attempt;
 
 import io.sealift.agent.rate.RateLimiter;
 import io.sealift.agent.rate.RegionRateLimiter;
+import io.sealift.agent.rate.SendRateLimiter;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -27,12 +28,15 @@ public final class TargetDirectives {
   private final Map<String, String> unusable = new ConcurrentHashMap<>();
   private final String regionKey;
   private final RegionRateLimiter regionLimit = new RegionRateLimiter();
+  private final SendRateLimiter sendLimit = new SendRateLimiter(System::nanoTime);
   private volatile Optional<RegionId> hub = Optional.empty();
 
   public TargetDirectives(RegionId region) {
     this.region = region;
     this.regionKey =
-        new DirectiveMessage.RegionDirective(region, Optional.empty(), Optional.empty()).key();
+        new DirectiveMessage.RegionDirective(
+                region, Optional.empty(), Optional.empty(), Optional.empty())
+            .key();
   }
 
   /**
@@ -58,6 +62,7 @@ public final class TargetDirectives {
   public void apply(DirectiveMessage.RegionDirective newest) {
     if (newest.region().equals(region)) {
       regionLimit.set(newest.bytesPerSecond());
+      sendLimit.set(newest.sendBytesPerSecond());
       hub = newest.via();
       unusable.remove(regionKey);
     }
@@ -111,6 +116,10 @@ public final class TargetDirectives {
    */
   public RegionRateLimiter limitFrom(RegionId source) {
     return source.equals(region) ? new RegionRateLimiter() : regionLimit;
+  }
+
+  public SendRateLimiter sendLimit() {
+    return sendLimit;
   }
 
   public Optional<RegionId> hub() {

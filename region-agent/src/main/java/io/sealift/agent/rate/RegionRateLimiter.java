@@ -62,7 +62,7 @@ public final class RegionRateLimiter {
         });
   }
 
-  private static long onWire(long bytes) {
+  static long onWire(long bytes) {
     return bytes + bytes / BYTES_PER_HEADER_BYTE;
   }
 

@@ -58,48 +58,12 @@ public final class BlockServer extends AgentHttpServer {
   /** How long a request waits for a patch: less than the client's read timeout of 15 s. */
   private static final long PATCH_WAIT_SECONDS = 10;
 
-  /**
-   * Finds the segment files that other agents may pull: those that a committed snapshot's manifest
-   * names.
-   */
-  @FunctionalInterface
-  public interface CommittedSegments {
-    /**
-     * Opens the segment's file, to send this range. Empty if there is no such committed snapshot,
-     * or if the segment holds no data. Fails with {@code SOURCE_CORRUPT} if the file is missing or
-     * cannot be read.
-     */
-    Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
-        throws StoreException, KmsException;
-  }
-
-  /**
-   * Supplies the segment files and patches that the block port serves, and checks stored blocks.
-   *
-   * @param relayBytes the heap budget for sending files that are in a bucket
-   */
-  public record Content(
-      CommittedSegments segments, PatchFiles patches, BlockChecker checks, long relayBytes) {}
-
-  /** Supplies the patch file of a segment, and computes it first if it is not cached. */
-  @FunctionalInterface
-  public interface PatchFiles {
-    CompletableFuture<Path> get(TransferTicket.Pull ticket, PatchKind kind, int segment)
-        throws FailureException;
-  }
-
-  /** Checks a stored block for damage, after another agent has received it corrupted. */
-  @FunctionalInterface
-  public interface BlockChecker {
-    void check(TransferTicket.Pull ticket, int segment, int block) throws FailureException;
-  }
-
   /** The file of a segment, and the part of it that was requested. */
   private record Selection(SnapshotId snapshot, int segment, Path file, ByteRange range) {}
 
   private final SendfileWatchdog sends = new SendfileWatchdog();
   private final TicketAuthorizer gate;
-  private final Content content;
+  private final BlockPortContent content;
   private final Predicate<HttpServerRequest> users;
 
   private final SendfileByteCounter fileRegions;
@@ -111,7 +75,7 @@ public final class BlockServer extends AgentHttpServer {
   public BlockServer(
       Vertx vertx,
       TicketAuthorizer gate,
-      Content content,
+      BlockPortContent content,
       Predicate<HttpServerRequest> users,
       MeterRegistry meters) {
     super(vertx, serverOptions());
@@ -126,6 +90,7 @@ public final class BlockServer extends AgentHttpServer {
             vertx, new Semaphore((int) Math.min(content.relayBytes(), Integer.MAX_VALUE)), meters);
     serve(
         connection -> {
+          new TrafficShaper(content.sendLimit()).addTo(connection);
           fileRegions.watch(connection);
           CongestionControlTuner.tune(connection);
           BodyReader.allowLargeReads(connection);
@@ -163,6 +128,9 @@ public final class BlockServer extends AgentHttpServer {
       throw new HttpRefusalException(405, "only GET is served here");
     }
     TransferTicket.Pull ticket = authorized(request, path.snapshot(), path.segment());
+    if (ticket.leavesRegion() && content.sendLimit().isOff()) {
+      throw new HttpRefusalException(503, "the send limit of the region is off");
+    }
     Optional<String> damage = broken.take(path.snapshot(), path.segment());
     if (damage.isPresent()) {
       throw new HttpRefusalException(DAMAGED, damage.get());
@@ -170,12 +138,15 @@ public final class BlockServer extends AgentHttpServer {
     ByteRange range =
         ByteRange.parse(TicketAuthorizer.header(request, "Range"))
             .orElseThrow(() -> new HttpRefusalException(400, "range must be bytes=<first>-<last>"));
-    return switch (path.kind()) {
-      case SEGMENTS -> unchanged(request, path.snapshot(), path.segment(), range);
-      case PATCHES -> patch(request, ticket, PatchKind.SHARED, path.segment(), range);
-      case SURVEYED_PATCHES -> patch(request, ticket, PatchKind.SURVEYED, path.segment(), range);
-      case CHECKS -> check(request, ticket, path);
-    };
+    Runnable response =
+        switch (path.kind()) {
+          case SEGMENTS -> unchanged(request, path.snapshot(), path.segment(), range);
+          case PATCHES -> patch(request, ticket, PatchKind.SHARED, path.segment(), range);
+          case SURVEYED_PATCHES ->
+              patch(request, ticket, PatchKind.SURVEYED, path.segment(), range);
+          case CHECKS -> check(request, ticket, path);
+        };
+    return TrafficShaper.limited(request, ticket, response);
   }
 
   private Runnable check(
@@ -226,8 +197,8 @@ public final class BlockServer extends AgentHttpServer {
     }
     return () -> {
       if (!request.response().closed()) {
-        partial(request, range, length)
-            .sendFile(file.toString(), range.first(), range.length())
+        var unused = partial(request, range, length);
+        TrafficShaper.sendFile(request, file, range)
             .onSuccess(sent -> patchBytes.increment((double) range.length()))
             .onFailure(problem -> request.connection().close());
       }
@@ -280,7 +251,7 @@ public final class BlockServer extends AgentHttpServer {
       file.close();
       body = () -> send(request, new Selection(snapshot, segment, file.localFile().get(), range));
     } else {
-      body = relay.prepare(request, file, range);
+      body = relay.prepare(request, file, range, content.sendLimit().isLimited());
     }
     return () -> {
       var unused = partial(request, range, file.lengthBytes());
@@ -345,8 +316,7 @@ public final class BlockServer extends AgentHttpServer {
     ByteRange range = selection.range();
     Runnable ended =
         sends.begin(selection.snapshot(), selection.segment(), vertx.getOrCreateContext());
-    response
-        .sendFile(selection.file().toString(), range.first(), range.length())
+    TrafficShaper.sendFile(request, selection.file(), range)
         .onComplete(sent -> ended.run())
         .onFailure(
             problem -> {

@@ -6,6 +6,7 @@ import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.net.http.ByteRange;
 import io.sealift.runtime.telemetry.MetricNames;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -42,10 +43,13 @@ final class BufferedSegmentSender {
   /**
    * Takes ownership of the file, and returns an action that sends the byte range as the response
    * body. The action must run on the event loop.
+   *
+   * @param isLimited whether a send limit applies. Many responses then wait, so each gets a small
+   *     buffer
    */
-  Runnable prepare(HttpServerRequest request, StoredFile file, ByteRange range)
+  Runnable prepare(HttpServerRequest request, StoredFile file, ByteRange range, boolean isLimited)
       throws HttpRefusalException {
-    int bytes = pieceBytes(range.length());
+    int bytes = pieceBytes(isLimited ? Math.min(range.length(), MIN_PIECE_BYTES) : range.length());
     if (!memory.tryAcquire(bytes)) {
       file.close();
       throw new HttpRefusalException(503, "agent is sending too many other blocks");
@@ -84,7 +88,10 @@ final class BufferedSegmentSender {
               return ZeroCopyBuffers.written(answer.piece());
             },
             false)
-        .compose(bytes -> isLast ? response.end(bytes) : response.write(bytes))
+        .compose(bytes -> response.write(bytes))
+        // End the response only after its last bytes, because that starts the wait for the next
+        // request.
+        .compose(sent -> isLast ? response.end() : Future.<Void>succeededFuture())
         .onSuccess(
             sent -> {
               sentBytes.increment(length);

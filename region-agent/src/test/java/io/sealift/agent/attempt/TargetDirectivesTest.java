@@ -48,7 +48,8 @@ class TargetDirectivesTest {
     assertThat(slots.free()).isZero();
 
     directives.apply(
-        new DirectiveMessage.RegionDirective(SOUTH, Optional.of(65_536L), Optional.empty()));
+        new DirectiveMessage.RegionDirective(
+            SOUTH, Optional.of(65_536L), Optional.empty(), Optional.empty()));
 
     assertThat(slots.free()).isOne();
   }

@@ -53,6 +53,7 @@ class AgentRegistryUpdaterTest {
           KeyProtection.DEFAULT,
           Instant.EPOCH,
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private void refreshAfter(Duration time) {

@@ -59,6 +59,7 @@ class LinkProbeSchedulerTest {
             KeyProtection.DEFAULT,
             now,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent, now);
     return agent;

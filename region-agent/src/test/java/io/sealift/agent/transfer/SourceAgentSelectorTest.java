@@ -53,6 +53,7 @@ class SourceAgentSelectorTest {
             KeyProtection.DEFAULT,
             now,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         now);
   }

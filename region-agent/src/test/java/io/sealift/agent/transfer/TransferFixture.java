@@ -1,7 +1,9 @@
 package io.sealift.agent.transfer;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.rate.SendRateLimiter;
 import io.sealift.agent.server.AgentHttpServer;
+import io.sealift.agent.server.BlockPortContent;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreLayout;
@@ -39,6 +41,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A block server of region north with one committed segment, and a puller in region south. */
 final class TransferFixture implements AutoCloseable {
@@ -65,6 +68,13 @@ final class TransferFixture implements AutoCloseable {
   final AgentRegistered source;
   final byte[] content = new byte[CONTENT_LENGTH];
   final BlockServer server;
+
+  /** The time of the send limit. Each reading advances it by {@link #nanosPerReading}. */
+  final AtomicLong limitNanos = new AtomicLong();
+
+  volatile long nanosPerReading;
+  final SendRateLimiter sendLimit =
+      new SendRateLimiter(() -> limitNanos.addAndGet(nanosPerReading));
   final Endpoint endpoint;
   final BlockClient client;
 
@@ -77,7 +87,7 @@ final class TransferFixture implements AutoCloseable {
     Files.write(path, content);
     verifier.trust(signer.announcement(), Duration.ZERO);
     register("puller", SOUTH, puller);
-    BlockServer.CommittedSegments segments =
+    BlockPortContent.CommittedSegments segments =
         (snapshot, segment, range) ->
             snapshot.equals(SNAPSHOT) && segment == SEGMENT
                 ? Optional.of(store.open(snapshot, file))
@@ -87,11 +97,12 @@ final class TransferFixture implements AutoCloseable {
             vertx,
             new TicketAuthorizer(
                 NORTH, verifier, new AgentAuthenticator(agents, verifier, () -> now), sourceSigner),
-            new BlockServer.Content(
+            new BlockPortContent(
                 segments,
                 (ticket, kind, segment) -> CompletableFuture.completedFuture(path),
                 (ticket, segment, block) -> {},
-                1 << 20),
+                1 << 20,
+                sendLimit),
             request -> false,
             meters);
     int port =
@@ -139,6 +150,7 @@ final class TransferFixture implements AutoCloseable {
         KeyProtection.DEFAULT,
         clock.instant(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -163,7 +175,8 @@ final class TransferFixture implements AutoCloseable {
         SEGMENT,
         SEGMENT + 1,
         Optional.empty(),
-        expires);
+        expires,
+        Optional.empty());
   }
 
   static BlockClient.RangeRequest wanted(long firstByte, String ticket) {

@@ -69,6 +69,18 @@ public final class RegionSetCommand extends ClientCommand {
   private List<String> windows = List.of();
 
   @Option(
+      names = "--max-send-rate",
+      paramLabel = "RATE",
+      description = "Like --max-rate, for all that the region sends to other regions: as 20Mbit.")
+  private @Nullable String maxSendRate;
+
+  @Option(
+      names = "--send-during",
+      paramLabel = "HOURS=RATE",
+      description = "Like --during, for sending.")
+  private List<String> sendWindows = List.of();
+
+  @Option(
       names = "--zone",
       paramLabel = "ZONE",
       description = "Time zone of the periods, as Europe/Berlin. At first UTC.")
@@ -160,35 +172,49 @@ public final class RegionSetCommand extends ClientCommand {
   }
 
   private RegionChange change() throws CommandFailure {
-    boolean unlimited = NONE.equals(maxRate);
-    Optional<Long> rate =
-        maxRate == null || unlimited ? Optional.empty() : Optional.of(rate("--max-rate", maxRate));
-    List<RateWindow> parsed = new ArrayList<>();
-    if (!windows.equals(List.of(NONE))) {
-      for (String window : windows) {
-        parsed.add(window(window));
-      }
-    }
     return new RegionChange(
         Optional.ofNullable(via),
-        rate,
-        unlimited ? Optional.of(true) : Optional.empty(),
-        windows.isEmpty() ? Optional.empty() : Optional.of(parsed),
+        maxRate("--max-rate", maxRate),
+        unlimited(maxRate),
+        windows("--during", windows),
         Optional.ofNullable(zone),
         Optional.ofNullable(everySeconds),
         Optional.ofNullable(bytesPerSecond),
-        Optional.ofNullable(maxOfflineSeconds));
+        Optional.ofNullable(maxOfflineSeconds),
+        maxRate("--max-send-rate", maxSendRate),
+        unlimited(maxSendRate),
+        windows("--send-during", sendWindows));
   }
 
-  private static RateWindow window(String text) throws CommandFailure {
+  private static Optional<Long> maxRate(String option, @Nullable String text)
+      throws CommandFailure {
+    return text == null || text.equals(NONE) ? Optional.empty() : Optional.of(rate(option, text));
+  }
+
+  private static Optional<Boolean> unlimited(@Nullable String rate) {
+    return NONE.equals(rate) ? Optional.of(true) : Optional.empty();
+  }
+
+  private static Optional<List<RateWindow>> windows(String option, List<String> texts)
+      throws CommandFailure {
+    List<RateWindow> parsed = new ArrayList<>();
+    if (!texts.equals(List.of(NONE))) {
+      for (String text : texts) {
+        parsed.add(window(option, text));
+      }
+    }
+    return texts.isEmpty() ? Optional.empty() : Optional.of(parsed);
+  }
+
+  private static RateWindow window(String option, String text) throws CommandFailure {
     String[] parts = text.split("=", 2);
     if (parts.length < 2) {
-      throw CommandFailure.usage("--during: must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
+      throw CommandFailure.usage(option + ": must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
     }
     try {
-      return new RateWindow(WeeklyHours.parse(parts[0]), rate("--during", parts[1].strip()));
+      return new RateWindow(WeeklyHours.parse(parts[0]), rate(option, parts[1].strip()));
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("--during: '%s' %s".formatted(parts[0], e.getMessage()), e);
+      throw CommandFailure.usage("%s: '%s' %s".formatted(option, parts[0], e.getMessage()), e);
     }
   }
 
@@ -207,19 +233,21 @@ public final class RegionSetCommand extends ClientCommand {
           name + " fetches " + region.via().map(hub -> "from its hub " + hub).orElse("directly"));
     }
     if (all || maxRate != null || zone != null || !windows.isEmpty()) {
-      BandwidthCalendar calendar = region.calendar();
-      printout.line(
-          "bandwidth of region %s now: %s".formatted(name, limit(region.limitBytesPerSecond())));
-      for (RateWindow window : calendar.windows()) {
-        printout.line(
-            "  %s %s: %s"
-                .formatted(
-                    window.hours().text(),
-                    calendar.zone(),
-                    limit(Optional.of(window.bytesPerSecond()))));
-      }
-      if (!calendar.windows().isEmpty()) {
-        printout.line("  at other times: " + limit(calendar.maxBytesPerSecond()));
+      print("bandwidth of region " + name, region.limitBytesPerSecond(), region.calendar());
+    }
+    if (all
+        || maxSendRate != null
+        || !sendWindows.isEmpty()
+        || (zone != null && region.sendLimit().isPresent())) {
+      RegionJson.SendLimit send =
+          region
+              .sendLimit()
+              .orElse(
+                  new RegionJson.SendLimit(
+                      BandwidthCalendar.UNLIMITED, Optional.empty(), List.of()));
+      print("send limit of region " + name, send.bytesPerSecond(), send.calendar());
+      for (String agent : send.ignoredBy()) {
+        warn("agent %s is too old to keep the send limit; upgrade Sealift there".formatted(agent));
       }
     }
     if (all || everySeconds != null || bytesPerSecond != null) {
@@ -227,6 +255,21 @@ public final class RegionSetCommand extends ClientCommand {
     }
     if (all || maxOfflineSeconds != null) {
       printout.line("offline limit of region %s: %s".formatted(name, offlineLimit(region)));
+    }
+  }
+
+  private void print(String subject, Optional<Long> rateNow, BandwidthCalendar calendar) {
+    printout.line("%s now: %s".formatted(subject, limit(rateNow)));
+    for (RateWindow window : calendar.windows()) {
+      printout.line(
+          "  %s %s: %s"
+              .formatted(
+                  window.hours().text(),
+                  calendar.zone(),
+                  limit(Optional.of(window.bytesPerSecond()))));
+    }
+    if (!calendar.windows().isEmpty()) {
+      printout.line("  at other times: " + limit(calendar.maxBytesPerSecond()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.decision.message;
 
 import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.state.AgentTask;
@@ -11,6 +12,7 @@ import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Uplink;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -147,7 +149,13 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         snapshot.prepared().orElseThrow(),
         work.segment(),
         manifest.manifestDigest(),
-        tickets.pull(task, source, work.segment(), patched, limitedTime(task, segmentBytes)),
+        tickets.pull(
+            task,
+            source,
+            work.segment(),
+            patched,
+            limitedTime(task, segmentBytes),
+            AwaitedRegions.isOptionalCopy(state, target.id())),
         tickets.grant(task, source),
         transfer(target, snapshot),
         base,
@@ -171,7 +179,8 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
   }
 
   private Duration limitedTime(AgentTask task, long segmentBytes) {
-    if (!RegionSettings.of(state, task.region()).calendar().equals(BandwidthCalendar.UNLIMITED)) {
+    if (!RegionSettings.of(state, task.region()).calendar().equals(BandwidthCalendar.UNLIMITED)
+        || Uplink.of(state, task.targetId()).isPresent()) {
       return RateLimit.LOWEST.timeFor(segmentBytes);
     }
     return state

@@ -35,14 +35,16 @@ public record TaskTicketIssuer(
    * Returns a ticket that lets the task's agent fetch a segment.
    *
    * @param older present if the agent may also fetch the segment's patch
-   * @param takes the extra time that the transfer needs because of the target's rate limit
+   * @param takes the extra time that the transfer needs because of a rate limit
+   * @param isBackground whether a source with a send limit serves other transfers first
    */
   String pull(
       AgentTask task,
       SourceSnapshot source,
       int segment,
       Optional<TransferTicket.PatchBase> older,
-      Duration takes) {
+      Duration takes,
+      boolean isBackground) {
     int first = segment / RANGE * RANGE;
     return signer.apply(
         new TransferTicket.Pull(
@@ -53,7 +55,8 @@ public record TaskTicketIssuer(
             first,
             first + RANGE,
             older,
-            expiry(task, takes)));
+            expiry(task, takes),
+            isBackground ? Optional.of(true) : Optional.empty()));
   }
 
   String grant(AgentTask task, SourceSnapshot source) {

@@ -6,9 +6,12 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionRateLimit;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Uplink;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -75,6 +78,10 @@ public final class SegmentQueue {
   private enum Kind {
     FREE,
     FIRST_LIMITED,
+    /**
+     * The first task of a target that only its source limits. The agent runs it in a regular slot.
+     */
+    FIRST_LIMITED_BY_SOURCE,
     FURTHER_LIMITED
   }
 
@@ -85,21 +92,28 @@ public final class SegmentQueue {
 
   /** The cached scheduling state of a target that is transferring data. */
   private record RunningTarget(
-      AccountId account, boolean isLimited, boolean isQueued, Candidate candidate) {
+      AccountId account,
+      boolean isLimited,
+      boolean isLimitedBySource,
+      boolean isQueued,
+      Candidate candidate) {
     static RunningTarget unseen(TargetCopy target) {
       Candidate candidate = new Candidate(0, 0, target.createdAt(), target.id());
-      return new RunningTarget(target.account(), false, false, candidate);
+      return new RunningTarget(target.account(), false, false, false, candidate);
     }
 
     Kind kind() {
-      if (!isLimited) {
+      if (!isLimited && !isLimitedBySource) {
         return Kind.FREE;
       }
-      return candidate.tasks() == 0 ? Kind.FIRST_LIMITED : Kind.FURTHER_LIMITED;
+      if (candidate.tasks() > 0) {
+        return Kind.FURTHER_LIMITED;
+      }
+      return isLimited ? Kind.FIRST_LIMITED : Kind.FIRST_LIMITED_BY_SOURCE;
     }
 
     RunningTarget withoutSegments() {
-      return new RunningTarget(account, isLimited, false, candidate);
+      return new RunningTarget(account, isLimited, isLimitedBySource, false, candidate);
     }
   }
 
@@ -117,6 +131,7 @@ public final class SegmentQueue {
     final Map<Kind, NavigableSet<Rank>> ranks = new EnumMap<>(Kind.class);
     final NavigableSet<CopyJobId> limitedJobs = new TreeSet<>();
     int limitedTasks;
+    int sourceLimitedTasks;
 
     void replace(@Nullable RunningTarget before, @Nullable RunningTarget after) {
       AccountId id = (after == null ? Objects.requireNonNull(before) : after).account();
@@ -145,16 +160,20 @@ public final class SegmentQueue {
     private void count(AccountQueue account, RunningTarget target, int tasks) {
       account.tasks += tasks;
       limitedTasks += target.isLimited() ? tasks : 0;
+      sourceLimitedTasks += target.isLimitedBySource() && !target.isLimited() ? tasks : 0;
     }
 
     Optional<TargetId> next(int mostLimited, int besideSlots) {
+      // Tasks that wait for a source leave one slot free, so that a key change need not wait too.
+      int inSlots = sourceLimitedTasks + Math.max(0, limitedTasks - besideSlots);
       return Stream.of(Kind.values())
           .filter(
               kind ->
                   switch (kind) {
                     case FREE -> true;
                     case FIRST_LIMITED -> limitedTasks - besideSlots < mostLimited;
-                    case FURTHER_LIMITED -> limitedTasks < mostLimited;
+                    case FIRST_LIMITED_BY_SOURCE -> inSlots < 2 * mostLimited - 1;
+                    case FURTHER_LIMITED -> limitedTasks + sourceLimitedTasks < mostLimited;
                   })
           .map(kind -> queue(ranks, kind))
           .filter(queue -> !queue.isEmpty())
@@ -188,6 +207,11 @@ public final class SegmentQueue {
     }
     if (after instanceof AgentTask task) {
       changed(task.targetId());
+    } else if (after instanceof RegionRateLimit || after instanceof RegionSettings) {
+      changed.addAll(creating.keySet());
+    } else if (after instanceof Snapshot snapshot) {
+      // The copy may have switched to a source with another send limit.
+      workIndex.openTargetOf(snapshot.snapshotId()).ifPresent(target -> changed(target.id()));
     } else if (after instanceof CopyJob job) {
       job.targets().forEach(region -> changed(new TargetId(job.jobId(), region)));
     } else if (after instanceof TargetCopy target
@@ -219,8 +243,10 @@ public final class SegmentQueue {
       CopyJob job = state.job(id.jobId()).orElseThrow();
       int tasks = workIndex.tasksOf(id).size();
       Optional<RateLimit> limit = job.maxBytesPerSecond().map(RateLimit::new);
+      Optional<Uplink> uplink = Uplink.of(state, id).filter(it -> it.isLimited(state));
       boolean isQueued =
           !target.imported()
+              && uplink.filter(it -> it.isOff(state)).isEmpty()
               && taskIndex.blocked(id) < SEVERAL
               && limit.filter(rate -> tasks >= rate.segmentsAtOnce()).isEmpty();
       replace(
@@ -228,6 +254,7 @@ public final class SegmentQueue {
           new RunningTarget(
               target.account(),
               limit.isPresent(),
+              uplink.isPresent(),
               isQueued,
               new Candidate(job.priority(), tasks, target.createdAt(), id)));
     }

@@ -1,11 +1,11 @@
-// How a region receives images: its links, its hub and its bandwidth calendar.
+// How a region receives and sends images: its links, its hub and its bandwidth calendars.
 import { html, useState } from '../html.js';
 import { duration, rate } from '../format.js';
 import { t } from '../texts.js';
 import { State } from '../parts/basics.js';
 import { someOf } from '../versions/facts.js';
 import { FactCard } from './facts.js';
-import { ReceiveSettings } from './settings.js';
+import { LinkSettings } from './settings.js';
 
 /** Further links are only named. */
 const MOST = 5;
@@ -16,7 +16,7 @@ const limitText = (limit) => (limit === undefined ? t('links.unlimited') : limit
 /** @param hubs the other regions */
 export function Links({ region, hubs, mayChange, onChanged }) {
   const [isOpen, setOpen] = useState(false);
-  const { running, waiting, bytesPerSecond, limitBytesPerSecond, calendar, maxOfflineSeconds } = region;
+  const { running, waiting, bytesPerSecond, limitBytesPerSecond, calendar, sendLimit, maxOfflineSeconds } = region;
   return html`<${FactCard} id="links" title=${t('links')} action=${t('links.change')} onAction=${mayChange && (() => setOpen(true))} facts=${[
     [t('links.sources'), html`<${Sources} ...${region} />`, true],
     [t('image.copies'), t('links.copies', { running, waiting })],
@@ -24,8 +24,10 @@ export function Links({ region, hubs, mayChange, onChanged }) {
     [t('links.now'), limitText(limitBytesPerSecond)],
     [t('links.offline'), maxOfflineSeconds && duration(maxOfflineSeconds)],
     [t('links.calendar'), calendar.windows.length > 0 && html`<${Calendar} ...${calendar} />`, true],
+    [t('links.sendNow'), sendLimit && limitText(sendLimit.bytesPerSecond)],
+    [t('links.sendCalendar'), sendLimit?.calendar.windows.length > 0 && html`<${Calendar} ...${sendLimit.calendar} />`, true],
   ]} />
-    ${isOpen && html`<${ReceiveSettings} ...${region} hubs=${hubs} onClose=${() => setOpen(false)} onChanged=${onChanged} />`}`;
+    ${isOpen && html`<${LinkSettings} ...${region} hubs=${hubs} onClose=${() => setOpen(false)} onChanged=${onChanged} />`}`;
 }
 
 /** The source, and the one fact that says most about the link now. A closed link that no copy needs is normal. */

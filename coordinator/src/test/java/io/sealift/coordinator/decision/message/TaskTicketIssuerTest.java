@@ -59,22 +59,22 @@ class TaskTicketIssuerTest {
     // Between 15 and 20 minutes later. The exact time depends on the job.
     Instant expires = Instant.parse("2026-01-02T12:21:50Z");
 
-    assertThat(signed.get(at(NOW).pull(TASK, SOURCE, 70, OLDER, Duration.ZERO)))
+    assertThat(signed.get(at(NOW).pull(TASK, SOURCE, 70, OLDER, Duration.ZERO, false)))
         .isEqualTo(
             new TransferTicket.Pull(
-                JOB, NORTH, SOUTH, SOURCE.snapshotId(), 64, 128, OLDER, expires));
+                JOB, NORTH, SOUTH, SOURCE.snapshotId(), 64, 128, OLDER, expires, Optional.empty()));
     assertThat(signed.get(at(NOW).grant(TASK, SOURCE)))
         .isEqualTo(new TransferTicket.Grant(JOB, NORTH, SOUTH, SOURCE.snapshotId(), expires));
   }
 
   @Test
   void neighbouringSegmentsHaveTheSameForAWhile() {
-    String ticket = at(NOW).pull(TASK, SOURCE, 0, OLDER, Duration.ZERO);
+    String ticket = at(NOW).pull(TASK, SOURCE, 0, OLDER, Duration.ZERO, false);
 
-    assertThat(at(NOW.plusSeconds(60)).pull(TASK, SOURCE, 63, OLDER, Duration.ZERO))
+    assertThat(at(NOW.plusSeconds(60)).pull(TASK, SOURCE, 63, OLDER, Duration.ZERO, false))
         .isEqualTo(ticket);
-    assertThat(at(NOW).pull(TASK, SOURCE, 64, OLDER, Duration.ZERO)).isNotEqualTo(ticket);
-    assertThat(at(NOW.plusSeconds(300)).pull(TASK, SOURCE, 0, OLDER, Duration.ZERO))
+    assertThat(at(NOW).pull(TASK, SOURCE, 64, OLDER, Duration.ZERO, false)).isNotEqualTo(ticket);
+    assertThat(at(NOW.plusSeconds(300)).pull(TASK, SOURCE, 0, OLDER, Duration.ZERO, false))
         .isNotEqualTo(ticket);
   }
 }

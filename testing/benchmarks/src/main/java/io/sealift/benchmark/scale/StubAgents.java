@@ -52,6 +52,7 @@ final class StubAgents {
         KeyProtection.DEFAULT,
         now,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

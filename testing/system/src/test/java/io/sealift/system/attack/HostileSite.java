@@ -94,6 +94,7 @@ final class HostileSite implements AutoCloseable {
               KeyProtection.DEFAULT,
               Instant.now(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty()));
     }
   }

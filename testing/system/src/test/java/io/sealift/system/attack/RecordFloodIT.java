@@ -118,6 +118,7 @@ class RecordFloodIT {
                 KeyProtection.DEFAULT,
                 Instant.now(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
   }
 

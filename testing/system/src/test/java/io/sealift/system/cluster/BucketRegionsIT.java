@@ -7,6 +7,7 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.runtime.file.Directories;
@@ -21,9 +22,12 @@ import java.io.RandomAccessFile;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -266,5 +270,36 @@ class BucketRegionsIT {
     assertThat(cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before)
         .isLessThan(64);
     terminal.assertExportIsSame(client.imageOf(job, WEST), WEST, disk);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"north, west", "west, north"})
+  void aSendLimitHoldsAfterARestartAndSparesUsers(String source, String other) throws Exception {
+    byte[] data = new byte[2 << 20];
+    new SplittableRandom(source.hashCode()).nextBytes(data);
+    Path disk = Files.write(work.resolve("limited.raw"), data);
+    String image = client.importImage(source, "limited-" + source, disk);
+    try {
+      JsonNode set = cluster.run("region", "set", source, "--max-send-rate", "off");
+      assertThat(set.at("/regions/0/sendLimit/ignoredBy").toString()).isEqualTo("[]");
+      assertThat(client.exportImage(image, source, work.resolve(source + "-limited.raw")))
+          .hasSameBinaryContentAs(disk);
+      cluster.run("region", "set", source, "--max-send-rate", "256KiB");
+      cluster.stop(Role.agent(source, 1));
+      cluster.start(Role.agent(source, 1));
+      long start = System.nanoTime();
+
+      String job = copy(image, source, SOUTH, other);
+
+      // Only a lower bound, which a busy machine cannot break.
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(16));
+      assertThat(client.job(job).path("targets"))
+          .allSatisfy(
+              target ->
+                  assertThat(target.path("bytesTransferred").asLong())
+                      .isBetween(2L << 20, 2_300_000L));
+    } finally {
+      cluster.run("region", "set", source, "--max-send-rate", "none");
+    }
   }
 }

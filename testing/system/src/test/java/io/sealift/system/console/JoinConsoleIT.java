@@ -74,6 +74,8 @@ class JoinConsoleIT {
     user.page().selectOption("#links-via", "north");
     user.page().fill("#links-rate", "20");
     user.button("Add a window").click();
+    user.page().fill("#links-sendRate", "3");
+    user.button("Add a send window").click();
     user.page().fill("#links-zone", "Europe/Berlin");
     user.page().fill("#links-offline", "1.5");
     user.examine("region-settings");
@@ -85,6 +87,8 @@ class JoinConsoleIT {
     assertThat(south.path("via").asText()).isEqualTo("north");
     assertThat(south.path("maxOfflineSeconds").asLong()).isEqualTo(5400);
     assertThat(south.at("/calendar/maxBytesPerSecond").asLong()).isEqualTo(20 << 20);
+    assertThat(south.at("/sendLimit/calendar/maxBytesPerSecond").asLong()).isEqualTo(3 << 20);
+    assertThat(south.at("/sendLimit/calendar/windows")).hasSize(1);
     assertThat(south.at("/calendar/zone").asText()).isEqualTo("Europe/Berlin");
     user.page().getByText("sun: Off").waitFor();
   }

@@ -1,0 +1,251 @@
+package io.sealift.agent.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.FileRegion;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.sealift.agent.rate.SendRateLimiter;
+import io.sealift.net.http.ByteRange;
+import io.sealift.security.ticket.TransferTicket;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the send limit to one connection of the block port. It cuts responses into the slices
+ * that {@link SendRateLimiter} allows, so receivers need not know the limit. Netty's own shapers
+ * delay only whole messages, and have no priorities.
+ *
+ * <p>Confined to the event loop that serves all connections of the port.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty reports each outcome through a promise.
+final class TrafficShaper extends ChannelDuplexHandler {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(TrafficShaper.class);
+
+  /**
+   * Buffers up to this size do not wait, because a receiver has one deadline for a response's head.
+   */
+  private static final int HEAD_BYTES = 1024;
+
+  /**
+   * A waiting response sends one byte this often, because a receiver gives up after 15 s without
+   * any.
+   */
+  private static final long KEEP_ALIVE_SECONDS = 4;
+
+  /** A buffer, or a region of {@code file}, that waits to be sent. */
+  private record Write(
+      Object message, long length, @Nullable FileChannel file, ChannelPromise promise) {}
+
+  private final SendRateLimiter limiter;
+  private final Deque<Write> writes = new ArrayDeque<>();
+  private final LongConsumer turn = this::takeTurn;
+  private @Nullable ChannelHandlerContext context;
+  private @Nullable ScheduledFuture<?> keepAlive;
+  private @Nullable FileChannel file;
+  private Optional<SendRateLimiter.Flow> flow = Optional.empty();
+
+  /** How many bytes of the first write were passed on. */
+  private long sent;
+
+  private boolean isWriting;
+  private boolean awaitsTurn;
+
+  TrafficShaper(SendRateLimiter limiter) {
+    this.limiter = limiter;
+  }
+
+  void addTo(HttpConnection connection) {
+    ((ConnectionBase) connection).channel().pipeline().addFirst(this);
+  }
+
+  /** Returns empty if the connection has closed. */
+  private static Optional<TrafficShaper> of(HttpServerRequest request) {
+    return Optional.ofNullable(
+        ((ConnectionBase) request.connection()).channel().pipeline().get(TrafficShaper.class));
+  }
+
+  /**
+   * Returns an action for the event loop that sends the response under the send limit, unless the
+   * ticket is for a copy inside this region. Connections of hosts and users never come here, so
+   * they have no limit.
+   */
+  static Runnable limited(
+      HttpServerRequest request, TransferTicket.Pull ticket, Runnable response) {
+    var flow = new SendRateLimiter.Flow(ticket.target(), ticket.background().orElse(false));
+    return () -> {
+      if (ticket.leavesRegion()) {
+        of(request).ifPresent(shaper -> shaper.limit(flow));
+      }
+      response.run();
+    };
+  }
+
+  void limit(SendRateLimiter.Flow next) {
+    flow = Optional.of(next);
+  }
+
+  /**
+   * Sends a range of a file as the response's body. Each slice uses {@code sendfile}, for which the
+   * shaper needs the open file.
+   */
+  static Future<Void> sendFile(HttpServerRequest request, Path path, ByteRange range) {
+    try {
+      FileChannel file = new RandomAccessFile(path.toFile(), "r").getChannel();
+      of(request).ifPresent(shaper -> shaper.file = file);
+      // compose() turns an exception into a failure, so that the file is always closed.
+      return Future.succeededFuture(request.response())
+          .compose(response -> response.sendFile(file, range.first(), range.length()))
+          .onComplete(done -> closeFile(file));
+    } catch (IOException e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  private static void closeFile(FileChannel file) {
+    try {
+      file.close();
+    } catch (IOException e) {
+      LOGGER.atDebug().setCause(e).log("closing a sent file failed");
+    }
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext added) {
+    context = added;
+  }
+
+  @Override
+  public void write(ChannelHandlerContext own, Object message, ChannelPromise promise) {
+    if (writes.isEmpty() && (flow.isEmpty() || !limiter.isLimited() || !own.channel().isActive())) {
+      own.write(message, promise);
+      return;
+    }
+    if (keepAlive == null) {
+      keepAlive =
+          own.executor()
+              .scheduleWithFixedDelay(
+                  () -> send(1), KEEP_ALIVE_SECONDS, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+    }
+    long length =
+        message instanceof FileRegion region ? region.count() : ((ByteBuf) message).readableBytes();
+    writes.add(new Write(message, length, file, promise));
+    advance();
+  }
+
+  private void advance() {
+    if (writes.isEmpty() || isWriting) {
+      return;
+    }
+    if (writes.getFirst().message() instanceof ByteBuf
+        && writes.getFirst().length() <= HEAD_BYTES) {
+      send(HEAD_BYTES);
+    } else if (!awaitsTurn) {
+      awaitsTurn = true;
+      ScheduledExecutorService loop = Objects.requireNonNull(context).executor();
+      limiter.request(
+          flow.orElseThrow(),
+          turn,
+          (nanos, action) -> loop.schedule(action, nanos, TimeUnit.NANOSECONDS));
+    }
+  }
+
+  private void takeTurn(long maxBytes) {
+    awaitsTurn = false;
+    if (maxBytes == 0) {
+      Objects.requireNonNull(context).close();
+    } else {
+      send(maxBytes);
+    }
+  }
+
+  private void send(long maxBytes) {
+    if (writes.isEmpty() || isWriting) {
+      return;
+    }
+    Write write = writes.getFirst();
+    long length = Math.min(maxBytes, write.length() - sent);
+    Object slice = slice(write, sent, length);
+    sent += length;
+    isWriting = true;
+    limiter.charge(length);
+    Objects.requireNonNull(context)
+        .writeAndFlush(slice)
+        .addListener(
+            done -> {
+              if (done.isSuccess()) {
+                sliceSent();
+              } else {
+                fail(done.cause());
+              }
+            });
+  }
+
+  private static Object slice(Write write, long offset, long length) {
+    if (write.message() instanceof ByteBuf buffer) {
+      return buffer.retainedSlice(buffer.readerIndex() + (int) offset, (int) length);
+    }
+    long position = ((FileRegion) write.message()).position() + offset;
+    return new DefaultFileRegion(Objects.requireNonNull(write.file()), position, length) {
+      @Override
+      protected void deallocate() {
+        // The file stays open for the next slice.
+      }
+    };
+  }
+
+  private void sliceSent() {
+    isWriting = false;
+    // The idle timeout sees only whole writes, and one of them can take longer than it allows.
+    Optional.ofNullable(Objects.requireNonNull(context).pipeline().get(IdleStateHandler.class))
+        .ifPresent(IdleStateHandler::resetWriteTimeout);
+    if (!writes.isEmpty() && sent == writes.getFirst().length()) {
+      sent = 0;
+      Write whole = writes.remove();
+      ReferenceCountUtil.release(whole.message());
+      whole.promise().trySuccess();
+    }
+    advance();
+  }
+
+  private void fail(Throwable cause) {
+    // Close first, so that no later write can follow a response with a gap.
+    Objects.requireNonNull(context).close();
+    for (Write write = writes.poll(); write != null; write = writes.poll()) {
+      ReferenceCountUtil.release(write.message());
+      write.promise().tryFailure(cause);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext own) {
+    if (keepAlive != null) {
+      keepAlive.cancel(false);
+      limiter.cancel(turn);
+      fail(new ClosedChannelException());
+    }
+    own.fireChannelInactive();
+  }
+}
