@@ -96,6 +96,7 @@ public final class TestAgents {
         at,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -138,6 +139,7 @@ public final class TestAgents {
             Optional.empty()),
         new KeyProtection(KeyProtection.Kind.VAULT, problem.map(UntrustedText::new)),
         at,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

@@ -97,6 +97,7 @@ class GrantCertificateTest {
         south.at(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

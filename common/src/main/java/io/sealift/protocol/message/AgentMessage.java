@@ -77,6 +77,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    *     the agent, to detect lost journal records
    * @param readsPeers true if the agent reads its peers from the topic of its view; absent if it
    *     finds addresses only among the directives
+   * @param limitsSending whether the agent can keep a send limit; release 0.1.0 omits it
    */
   @RecordBuilder
   record AgentRegistered(
@@ -102,7 +103,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Instant at,
       Optional<SignedJournalPosition> seen,
       Optional<OtherAddresses> others,
-      Optional<Boolean> readsPeers)
+      Optional<Boolean> readsPeers,
+      Optional<Boolean> limitsSending)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 

@@ -278,6 +278,7 @@ final class AgentAddressPublisher implements RecordHandler {
         Instant.EPOCH,
         Optional.empty(),
         agent.others(),
+        Optional.empty(),
         Optional.empty());
   }
 }

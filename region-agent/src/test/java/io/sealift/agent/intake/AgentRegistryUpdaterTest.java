@@ -56,6 +56,7 @@ class AgentRegistryUpdaterTest {
           Instant.EPOCH,
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private void refreshAfter(Duration time) {

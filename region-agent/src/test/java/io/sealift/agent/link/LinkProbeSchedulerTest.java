@@ -65,6 +65,7 @@ class LinkProbeSchedulerTest {
             now,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent, now);
     return agent;

@@ -54,6 +54,7 @@ class SourceAgentSelectorTest {
             now,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         now);
   }

@@ -62,6 +62,7 @@ private final IdSource ids = new RandomIdSource();
         now,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

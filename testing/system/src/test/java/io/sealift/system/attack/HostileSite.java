@@ -95,6 +95,7 @@ final class HostileSite implements AutoCloseable {
               Instant.now(),
               Optional.empty(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty()));
     }
   }

@@ -119,6 +119,7 @@ class RecordFloodIT {
                 Instant.now(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
   }
 
