@@ -3,7 +3,9 @@ groups:
   - name: sealift-alerts
     rules:
       - alert: SealiftTargetDown
-        expr: up{job=~"sealift-.*"} == 0
+        expr: >-
+          up{job=~"sealift-.*"} == 0 unless (up{job="sealift-region-agent"}
+          and on () max(sealift_problems{code="HEAD_OFFICE_CUT_OFF"}) > 0)
         for: 2m
         labels:
           severity: critical
@@ -74,10 +76,20 @@ groups:
             not decide
           runbook: docs/reference/alerts.md#sealiftsetaside
 
+      - alert: SealiftHeadOfficeCutOff
+        expr: max(sealift_problems{code="HEAD_OFFICE_CUT_OFF"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            The head office is cut off from its sites
+          runbook: docs/reference/alerts.md#sealiftheadofficecutoff
       - alert: SealiftRegionWithoutAgents
         expr: >-
           max by (region) (sealift_agents{state="alive"}) == 0
           unless on () max(sealift_problems{code="KAFKA_UNAVAILABLE"}) > 0
+          unless on (region) max by (region) (sealift_region_offline) == 0
         for: 1m
         labels:
           severity: critical
@@ -121,6 +133,7 @@ groups:
         expr: >-
           max by (region) (sealift_agents{state="silent"}) > min_over_time((max by
           (region) (sealift_agents{state="silent"}))[1h:])
+          unless on (region) max by (region) (sealift_agents{state="alive"}) == 0
         for: 2m
         labels:
           severity: warning
@@ -150,7 +163,9 @@ groups:
             Agent {{ $labels.instance }} of region {{ $labels.region }} hangs in a read or write
           runbook: docs/reference/alerts.md#sealiftattemptstuck
       - alert: SealiftJobStalled
-        expr: max by (job_id, region) (sealift_target_stalled_seconds) > 600
+        expr: >-
+          max by (job_id, region) (sealift_target_stalled_seconds) > 600
+          unless on () max(sealift_problems{code="HEAD_OFFICE_CUT_OFF"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -164,6 +179,7 @@ groups:
           max by (job_id, region) (sealift_target_running_seconds) > 900 + max by
           (job_id, region) (sealift_target_size_bytes) / 1e7 unless max by (job_id,
           region) (sealift_target_limit_bytes_per_second)
+          unless on () max(sealift_problems{code="HEAD_OFFICE_CUT_OFF"}) > 0
         for: 5m
         labels:
           severity: warning
@@ -173,7 +189,9 @@ groups:
             {{ $value | humanizeDuration }}, longer than expected for its size
           runbook: docs/reference/alerts.md#sealiftjoblate
       - alert: SealiftQueueOld
-        expr: max by (region) (sealift_queue_age_seconds) > 3600
+        expr: >-
+          max by (region) (sealift_queue_age_seconds) > 3600
+          unless on () max(sealift_problems{code="HEAD_OFFICE_CUT_OFF"}) > 0
         for: 5m
         labels:
           severity: warning

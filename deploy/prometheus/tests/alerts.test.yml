@@ -931,6 +931,46 @@ tests:
             exp_annotations:
               summary: "Region west lacks a version that is 8h 0m 0s old"
               runbook: "docs/reference/alerts.md#sealiftregionlags"
+  - name: SealiftHeadOfficeCutOff
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="HEAD_OFFICE_CUT_OFF"}'
+        values: '1x20'
+      - series: 'sealift_agents{region="south",state="alive"}'
+        values: '0x20'
+      - series: 'sealift_agents{region="south",state="silent"}'
+        values: '0 0 1x18'
+      - series: 'sealift_region_offline{region="south"}'
+        values: '0x20'
+      - series: 'sealift_target_stalled_seconds{region="south"}'
+        values: '900x20'
+      - series: 'up{job="sealift-region-agent"}'
+        values: '0x20'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: SealiftHeadOfficeCutOff
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+            exp_annotations:
+              summary: "The head office is cut off from its sites"
+              runbook: "docs/reference/alerts.md#sealiftheadofficecutoff"
+      - eval_time: 15m
+        alertname: SealiftRegionWithoutAgents
+      - eval_time: 15m
+        alertname: SealiftAgentSilent
+      - eval_time: 15m
+        alertname: SealiftJobStalled
+      - eval_time: 15m
+        alertname: SealiftTargetDown
+  - name: SealiftHeadOfficeCutOff is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="HEAD_OFFICE_CUT_OFF"}'
+        values: '0x20'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: SealiftHeadOfficeCutOff
   - name: A cause silences its consequences
     interval: 1m
     input_series:

@@ -4,6 +4,8 @@ import io.sealift.coordinator.api.ApiServer;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
+import io.sealift.coordinator.progress.SiteContacts;
+import io.sealift.model.RegionId;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.tls.ApiCertificateSelector;
 import io.sealift.security.tls.CertificateFiles;
@@ -14,9 +16,12 @@ import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The ports on which a coordinator listens. */
@@ -29,6 +34,13 @@ record ApiPorts(int api, int metrics) {
   static ApiPorts open(
       CoordinatorSettings settings, ApiServices services, Consumer<AutoCloseable> opened)
       throws IOException, InterruptedException {
+    // Before the first answer, so that none blames a site for this coordinator's downtime.
+    SiteContacts contacts = services.agents().contacts();
+    Predicate<RegionId> isLocal = services.backups()::isLocal;
+    BooleanSupplier isKafkaDown = services.health()::isKafkaDown;
+    Instant now = services.clock().instant();
+    services.view().visit(state -> contacts.start(state, isLocal, isKafkaDown, now));
+
     Vertx vertx = ApiServer.newVertx(settings.api());
     opened.accept(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
     Optional<ApiCertificateSelector> shown =

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.PartialSegmentHead;
 import io.sealift.agent.envelope.SegmentEncryptor;
+import io.sealift.agent.pull.PretendedLinks;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.AttemptId;
@@ -60,7 +61,10 @@ class InterruptedCopyTest extends WithTwoVersions {
     cluster.base = Optional.empty();
   }
 
+  /** Runs an attempt that finds only what earlier ones have left on the disk. */
   private ReportMessage attempt() throws Exception {
+    PretendedLinks.forgetPartialReads(cluster.south.services.links());
+
     return cluster.south.run(versions.task(cluster.south, copy, 0));
   }
 

@@ -191,7 +191,8 @@ class SealedCopyTest {
     expect(cluster.south.run(task), SegmentSealed.class);
     cluster.north.services.store().delete(source.snapshotId());
 
-    assertThat(failed(task).code()).isEqualTo(FailureCode.SOURCE_GONE);
+    assertThat(failed(task.withHead(cluster.head(cluster.south))).code())
+        .isEqualTo(FailureCode.SOURCE_GONE);
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.Optional;
  * A region as users see it.
  *
  * @param agents number of running agents
+ * @param contact whether the head office hears the site; older coordinators omit it
  * @param lastSeenAt when an agent was last heard; absent if that is not known
  * @param program the oldest Sealift release among the running agents, or else the last known
  *     release
@@ -37,6 +38,7 @@ import java.util.Optional;
 public record RegionJson(
     RegionId region,
     int agents,
+    Optional<OpenEnum<SiteContact>> contact,
     Optional<Instant> lastSeenAt,
     Optional<ProgramJson> program,
     Optional<StoreJson> store,

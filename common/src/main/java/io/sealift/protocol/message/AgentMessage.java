@@ -23,6 +23,12 @@ public sealed interface AgentMessage extends MessageFromRegion {
   Duration SILENCE = Duration.ofSeconds(8);
 
   /**
+   * How long after its heartbeat timeout a site counts as reconnecting, and not yet as offline. So
+   * a busy site is offline after a minute of silence.
+   */
+  Duration RECONNECT = Duration.ofMinutes(1).minus(SILENCE);
+
+  /**
    * The heartbeat interval of a resting (idle) agent. It is below the two minutes after which NAT
    * routers drop idle connections.
    */

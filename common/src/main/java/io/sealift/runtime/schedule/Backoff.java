@@ -40,6 +40,12 @@ public enum Backoff {
   TASK(Duration.ofMillis(500), Duration.ofSeconds(16)),
 
   /**
+   * The least time from a task's publication to its next timeout. It grows, because repeats only
+   * add to the load of an agent that is slow.
+   */
+  TASK_TIMEOUT(Duration.ofSeconds(6), Duration.ofSeconds(30)),
+
+  /**
    * Backoff for a task that cannot run until Sealift is upgraded. That can take weeks, and each try
    * ends the idle mode in which a site saves traffic.
    */

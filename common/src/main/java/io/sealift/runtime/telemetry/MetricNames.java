@@ -91,7 +91,10 @@ public final class MetricNames {
   @MetricDescription(kind = COUNTER, tags = "code", meaning = "Failed attempts by failure code.")
   public static final String ATTEMPT_FAILURES = "sealift.attempt.failures";
 
-  @MetricDescription(kind = COUNTER, meaning = "Tasks that the engine published again.")
+  @MetricDescription(
+      kind = COUNTER,
+      tags = "reason: unstarted, silent, outage, failed",
+      meaning = "Tasks that the engine has decided to publish again.")
   public static final String REDISPATCHES = "sealift.redispatches";
 
   @MetricDescription(

@@ -1,5 +1,6 @@
 package io.sealift.runtime.telemetry;
 
+import static io.sealift.runtime.telemetry.MetricDescription.Kind.COUNTER;
 import static io.sealift.runtime.telemetry.MetricDescription.Kind.GAUGE;
 
 /**
@@ -46,6 +47,19 @@ public final class SiteMetricNames {
               + " copy counts for the month of its end, or else for the current one. Without"
               + " imports, unfinished segments, Kafka and the headers of packets.")
   public static final String RECEIVED = "sealift.region.received";
+
+  @MetricDescription(
+      kind = GAUGE,
+      tags = "region",
+      meaning = "1 if the site is offline; 0 also while it reconnects, or a wider outage hides it.")
+  public static final String OFFLINE = "sealift.region.offline";
+
+  @MetricDescription(
+      kind = COUNTER,
+      tags = "first: running, finished",
+      meaning =
+          "Repeated tasks that an agent did not run again, by the state of the first attempt.")
+  public static final String DUPLICATE_TASKS = "sealift.duplicate.tasks";
 
   @MetricDescription(
       kind = GAUGE,

@@ -2,6 +2,7 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.batch.RepeatReason;
 import io.sealift.coordinator.decision.key.KeyReportDecider;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
@@ -272,7 +273,13 @@ record AgentReportDecider(DecisionContext context) implements Decider {
       changes().countFenced();
       return;
     }
-    AgentTask task = found.get();
+    failed(found.get(), report);
+    changes()
+        .countRepeat(
+            found.get(), report.code().isOutage() ? RepeatReason.OUTAGE : RepeatReason.FAILED);
+  }
+
+  private void failed(AgentTask task, ReportMessage.AttemptFailed report) {
     FailureCode code = report.code();
     if (code == FailureCode.AGENT_STOPPING) {
       changes().put(task.parked(engineTime()));

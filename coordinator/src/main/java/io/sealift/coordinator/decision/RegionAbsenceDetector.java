@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Journals a {@link RegionAbsence} when all agents of a region have stopped reporting. Confined to
- * the engine's thread.
+ * Journals a {@link RegionAbsence} when all agents of a region have signed off, or have been silent
+ * for a minute. Confined to the engine's thread.
  */
 final class RegionAbsenceDetector {
   /**
@@ -53,6 +53,9 @@ final class RegionAbsenceDetector {
       watched.addAll(regions);
     }
     for (RegionId region : watched.stream().filter(id -> roster.agents(id, time) == 0).toList()) {
+      if (roster.isReconnecting(region, time)) {
+        continue;
+      }
       if (state.regions().contains(region) && RegionAbsence.of(state, region).isEmpty()) {
         Optional<Instant> last = Optional.ofNullable(lastHeard.get(region));
         Optional<Instant> contact = last.map(at -> now.minus(Duration.between(at, time)));

@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.batch.RepeatReason;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.AgentTask;
@@ -16,6 +17,7 @@ import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.runtime.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,8 +63,8 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private List<Decision> published(RegionId region, Instant listening) {
     List<Decision> checks = new ArrayList<>();
     Instant silence = engineTime().minus(EnginePolicy.SILENCE);
-    liveness()
-        .silent(state(), region, listening, silence)
+    liveness().silent(state(), region, listening, silence).stream()
+        .filter(this::mayTimeOut)
         .forEach(task -> checks.add(check(task, this::fallenSilent)));
     Instant start = engineTime().minus(EnginePolicy.START_DEADLINE);
     if (listening.isBefore(start)) {
@@ -71,9 +73,9 @@ record TimeoutDecider(DecisionContext context) implements Decider {
       boolean free = roster().isFreeSince(region, start, engineTime());
       Instant lost =
           free ? start : liveness().newestStarted(region).minus(EnginePolicy.START_DEADLINE);
-      liveness()
-          .notStarted(state(), region, lost)
-          .forEach(task -> checks.add(check(task, this::again)));
+      liveness().notStarted(state(), region, lost).stream()
+          .filter(this::mayTimeOut)
+          .forEach(task -> checks.add(check(task, this::notStarted)));
     }
     return checks;
   }
@@ -91,12 +93,22 @@ record TimeoutDecider(DecisionContext context) implements Decider {
             new AgentReportDecider(context).attemptFailed(task, FailureCode.INTERNAL, reason));
   }
 
+  private boolean mayTimeOut(AgentTask task) {
+    return isOver(task.phaseSince(), Backoff.TASK_TIMEOUT.after(task.dispatch()));
+  }
+
+  private void notStarted(AgentTask task) {
+    again(task);
+    changes().countRepeat(task, RepeatReason.UNSTARTED);
+  }
+
   private void fallenSilent(AgentTask task) {
     new AgentReportDecider(context)
         .attemptFailed(
             task,
             FailureCode.NO_AGENT,
             "the agent stopped reporting, " + (task.failures() + 1) + " times");
+    changes().countRepeat(task, RepeatReason.SILENT);
     liveness().forget(task.taskId());
   }
 

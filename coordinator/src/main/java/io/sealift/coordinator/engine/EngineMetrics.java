@@ -5,11 +5,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.BatchChanges.TargetTransition;
+import io.sealift.coordinator.decision.batch.RepeatReason;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.TargetMetricNames;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 
 /** Counts the engine's decisions after they became durable. Thread-safe. */
 final class EngineMetrics {
@@ -17,7 +20,6 @@ final class EngineMetrics {
   private final Timer decisionLatency;
   private final Counter journalRecords;
   private final Counter fencedResults;
-  private final Counter redispatches;
   private final Counter setAside;
 
   EngineMetrics(MeterRegistry meters) {
@@ -25,7 +27,7 @@ final class EngineMetrics {
     this.decisionLatency = meters.timer(MetricNames.DECISION_LATENCY);
     this.journalRecords = meters.counter(MetricNames.JOURNAL_RECORDS);
     this.fencedResults = meters.counter(MetricNames.FENCED_RESULTS);
-    this.redispatches = meters.counter(MetricNames.REDISPATCHES);
+    List.of(RepeatReason.values()).forEach(this::repeats);
     this.setAside = meters.counter(MetricNames.SET_ASIDE);
   }
 
@@ -33,7 +35,7 @@ final class EngineMetrics {
   void decided(BatchChanges changes, Duration latency) {
     journalRecords.increment(changes.records().size());
     fencedResults.increment(changes.fencedResults());
-    redispatches.increment(changes.redispatchedTasks());
+    changes.repeats().forEach(reason -> repeats(reason).increment());
     changes.targetTransitions().forEach(this::moved);
     for (JobEventMessage event : changes.events()) {
       if (event.type().equals(JobEventMessage.DAMAGE)) {
@@ -43,6 +45,11 @@ final class EngineMetrics {
       }
     }
     decisionLatency.record(latency);
+  }
+
+  private Counter repeats(RepeatReason reason) {
+    return meters.counter(
+        MetricNames.REDISPATCHES, "reason", reason.name().toLowerCase(Locale.ROOT));
   }
 
   void setAside() {

@@ -13,11 +13,13 @@ import io.sealift.model.RegionId;
 import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.WriteProblem;
 import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.SiteMetricNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +33,8 @@ record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdat
     Tags tags = Tags.of("region", region.value());
     List<AgentRegistered> alive = agents.aliveIn(region, now);
     addAgents(region, tags, alive);
+    rows.flag(
+        SiteMetricNames.OFFLINE, tags, agents.contacts().of(region, now) == SiteContact.OFFLINE);
     addLinks(region, tags, now);
     RegionJsonMapper.store(alive, false)
         .ifPresent(

@@ -4,6 +4,7 @@ import io.sealift.coordinator.certificate.CertificateInUse;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.SiteContacts;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.Restore;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Finds the problems of links, restores, certificates and clocks. Only administrators see them,
@@ -87,6 +90,24 @@ final class ClusterChecks {
     Duration size = error.abs().plusSeconds(30);
     return (size.toDays() > 1 ? size.toDays() + " days" : size.toMinutes() + " minutes")
         + (error.isNegative() ? " behind" : " ahead of");
+  }
+
+  static void headOfficeLink(SiteContacts contacts, List<ProblemFinding> found) {
+    contacts
+        .cutOffSince()
+        .ifPresent(
+            since ->
+                found.add(
+                    new ProblemFinding(
+                            ProblemCode.HEAD_OFFICE_CUT_OFF,
+                            CLUSTER,
+                            "The head office is cut off from its sites")
+                        .detail(
+                            "They fell silent together, so check the head office's link, and its"
+                                + " firewall for Kafka's port. Hosts still read at their sites.")
+                        .since(since)
+                        .causedBy(ProblemFinding::cutsOffAll)
+                        .shownTo(caller -> true)));
   }
 
   static void restore(ClusterState state, List<ProblemFinding> found) {
@@ -237,6 +258,42 @@ final class ClusterChecks {
         (link, owners) ->
             found.add(
                 closedLink(link, owners, regions.agents().links().isOpen(link.source(), now))));
+    waiting.keySet().stream()
+        .collect(Collectors.groupingBy(ClosedLink::source, TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .filter(links -> blamesSource(state, links))
+        .forEach(links -> found.add(closedSource(links, waiting)));
+  }
+
+  /** Whether several sites cannot reach one source, and they are most of those that need it now. */
+  private static boolean blamesSource(ClusterState state, List<ClosedLink> links) {
+    Optional<RegionId> source = Optional.of(links.get(0).source());
+    long needing =
+        state.work().openTargets().stream()
+            .filter(copy -> copy.fetchesFrom(state).equals(source))
+            .map(TargetCopy::region)
+            .distinct()
+            .count();
+    return links.size() > 1 && 2L * links.size() > needing;
+  }
+
+  private static ProblemFinding closedSource(
+      List<ClosedLink> links, Map<ClosedLink, Set<AccountId>> owners) {
+    ClosedLink first = links.get(0);
+    return new ProblemFinding(
+            ProblemCode.SOURCE_CLOSED,
+            first.source(),
+            "%d sites cannot reach %s".formatted(links.size(), first.source()))
+        .detail("Copies wait. Check the firewall and the address of %s.".formatted(first.source()))
+        .in(first.source())
+        .shownTo(
+            caller ->
+                caller.scope().isEmpty()
+                    && links.stream()
+                        .anyMatch(
+                            link ->
+                                owners.getOrDefault(link, Set.of()).contains(caller.account())));
   }
 
   /**
@@ -256,7 +313,7 @@ final class ClusterChecks {
             "%s cannot reach %s".formatted(link.target(), link.source()))
         .detail(message)
         .causedBy(
-            RootCauseAnalysis.in(link.source(), ProblemCode.NO_AGENT)
+            RootCauseAnalysis.in(link.source(), ProblemCode.NO_AGENT, ProblemCode.SOURCE_CLOSED)
                 .or(RootCauseAnalysis.in(link.target(), ProblemCode.NO_AGENT)))
         .in(link.target())
         .remedy(

@@ -50,6 +50,10 @@ public final class CoordinatorHealth {
     return failure.get().or(kafka::problem);
   }
 
+  public boolean isKafkaDown() {
+    return kafka.isUnreachable();
+  }
+
   /**
    * Wraps a command sender, so that each failure to get the engine's answer marks the coordinator
    * as not ready for some seconds.
@@ -104,7 +108,8 @@ public final class CoordinatorHealth {
     return Stream.concat(
             Stream.of(problem.code()),
             problem.consequences().stream().map(Problem.Consequence::code))
-        .anyMatch(code -> code.matches("KAFKA_UNAVAILABLE|COORDINATOR_NOT_READY"));
+        .anyMatch(
+            code -> code.matches("KAFKA_UNAVAILABLE|COORDINATOR_NOT_READY|HEAD_OFFICE_CUT_OFF"));
   }
 
   private static ProblemFinding finding(ProblemCode code, String message) {

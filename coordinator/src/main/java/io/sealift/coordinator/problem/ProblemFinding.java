@@ -34,6 +34,7 @@ final class ProblemFinding {
   private String detail = "";
   private String secret = "";
   private boolean cutsOff;
+  private boolean isTentative;
   private boolean isDated;
   private Optional<Instant> until = Optional.empty();
   private Instant since = Instant.MAX;
@@ -58,6 +59,20 @@ final class ProblemFinding {
   ProblemFinding warning() {
     severity = Severity.WARNING;
     return this;
+  }
+
+  /** Marks a finding that is too young to be a problem. It is shown only below a known cause. */
+  ProblemFinding tentative(boolean isNow) {
+    isTentative = isNow;
+    return this;
+  }
+
+  boolean isTentative() {
+    return isTentative;
+  }
+
+  Optional<RegionId> region() {
+    return region;
   }
 
   ProblemFinding shownTo(Predicate<CallerIdentity> callers) {
@@ -197,7 +212,10 @@ final class ProblemFinding {
         region,
         image.map(name -> isOwn ? name : account + "/" + name),
         consequences.stream()
-            .sorted(Comparator.comparing(one -> one.severity))
+            // A wide outage lists its many sites last, so that they hide no waiting release.
+            .sorted(
+                Comparator.comparing((ProblemFinding one) -> one.severity)
+                    .thenComparing(one -> region.isEmpty() && one.region.isPresent()))
             .map(one -> one.below(this, caller))
             .toList());
   }

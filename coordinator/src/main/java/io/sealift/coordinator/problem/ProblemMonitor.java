@@ -18,9 +18,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +38,7 @@ public final class ProblemMonitor implements AutoCloseable {
   private final InstantSource clock;
   private final IncrementalRuleScanner<List<ProblemFinding>> rules = new IncrementalRuleScanner<>();
   private final HostChecks hosts = new HostChecks();
-  private final Map<String, Instant> firstSeen = new HashMap<>();
+  private final ProblemHysteresis hysteresis = new ProblemHysteresis();
   private final BackgroundScheduler timer = new BackgroundScheduler("problems");
 
   /**
@@ -77,23 +77,29 @@ public final class ProblemMonitor implements AutoCloseable {
    * warnings.
    */
   public synchronized List<Problem> seenBy(CallerIdentity caller) {
-    List<ProblemFinding> visible =
-        check().stream().filter(finding -> finding.isShownTo(caller)).toList();
-    return RootCauseAnalysis.fold(visible, caller).stream()
+    return problems(finding -> finding.isShownTo(caller), caller).stream()
         .sorted(Comparator.comparing(problem -> !problem.needsPerson()))
         .toList();
   }
 
   /** Returns the problems of all accounts, without the details for administrators. */
   public synchronized List<Problem> all() {
-    return RootCauseAnalysis.fold(check(), CallerIdentity.NOBODY);
+    return problems(finding -> true, CallerIdentity.NOBODY);
   }
 
-  private synchronized List<ProblemFinding> check() {
+  private List<Problem> problems(Predicate<ProblemFinding> isVisible, CallerIdentity caller) {
     Instant now = clock.instant();
+    List<ProblemFinding> found = check(now);
+    Set<ProblemFinding> pending = hysteresis.apply(found, now);
+    return RootCauseAnalysis.fold(found.stream().filter(isVisible).toList(), pending, caller);
+  }
+
+  private List<ProblemFinding> check(Instant now) {
     List<ProblemFinding> found = new ArrayList<>();
     view.visit(
         state -> {
+          regions.agents().contacts().update(state, now);
+          ClusterChecks.headOfficeLink(regions.agents().contacts(), found);
           List<RegionJson> all = regions.withoutTargets(state, now);
           all.forEach(
               region ->
@@ -124,12 +130,6 @@ public final class ProblemMonitor implements AutoCloseable {
     BackupChecks.check(own.backups().status(), branches, found);
     ClusterChecks.certificates(own.certificates(), now, found);
     own.health().check(now, found);
-    Map<String, Instant> before = Map.copyOf(firstSeen);
-    firstSeen.clear();
-    for (ProblemFinding finding : found) {
-      finding.since(now).since(before.getOrDefault(finding.identity(), now));
-      firstSeen.put(finding.identity(), finding.since());
-    }
     return found;
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.SiteContacts;
 import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -14,6 +15,7 @@ import io.sealift.protocol.api.KeyProtectionJson;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.api.StoreJson;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.KeyProtection;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -53,7 +56,9 @@ record RegionChecks(
     store(unwritable);
     keys();
     if (region.agents() == 0) {
-      agents.needsUpgrade(region.region(), now).ifPresentOrElse(this::tooNew, this::noAgent);
+      agents
+          .needsUpgrade(region.region(), now)
+          .ifPresentOrElse(this::tooNew, () -> noAgent(agents.contacts(), now));
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     // Also count the site as behind while a request to disable one of its keys is pending. The view
@@ -155,7 +160,7 @@ record RegionChecks(
         .detail("The reason: %s. Its hosts still read, but copies wait.".formatted(reason));
   }
 
-  private void noAgent() {
+  private void noAgent(SiteContacts contacts, Instant now) {
     RegionId id = region.region();
     // The first agent registers the region's store, so without a store no agent has run yet.
     if (RegionStore.of(state, id).isEmpty()
@@ -165,10 +170,22 @@ record RegionChecks(
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
       return;
     }
+    SiteContact contact = contacts.of(id, now);
+    Predicate<ProblemFinding> widerOutage =
+        RootCauseAnalysis.any(ProblemCode.HEAD_OFFICE_CUT_OFF)
+            .or(
+                contacts
+                    .silentHubOf(state, id, now)
+                    .map(hub -> RootCauseAnalysis.in(hub, ProblemCode.NO_AGENT))
+                    .orElse(RootCauseAnalysis.NONE));
     ProblemFinding finding =
         add(ProblemCode.NO_AGENT, "%s is offline")
+            .tentative(contact == SiteContact.RECONNECTING || contact == SiteContact.ONLINE)
             .detail("If only its link is down, its hosts still read.")
-            .causedBy(cause -> cause.cutsOff(id))
+            .causedBy(
+                cause ->
+                    cause.cutsOff(id)
+                        || (contact == SiteContact.UNKNOWN && widerOutage.test(cause)))
             .wordedBelow(
                 cause ->
                     Optional.of(

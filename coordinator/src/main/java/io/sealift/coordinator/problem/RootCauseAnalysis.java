@@ -49,11 +49,13 @@ final class RootCauseAnalysis {
    *
    * @param visible the findings that the caller may see. They are filtered before grouping, so that
    *     none disappears under a cause that the caller may not see
+   * @param pending the findings that are no problems yet. They appear only below another cause
    */
-  static List<Problem> fold(List<ProblemFinding> visible, CallerIdentity caller) {
+  static List<Problem> fold(
+      List<ProblemFinding> visible, Set<ProblemFinding> pending, CallerIdentity caller) {
     Map<ProblemFinding, List<ProblemFinding>> byCause = new HashMap<>();
     for (ProblemFinding finding : visible) {
-      for (ProblemFinding root : roots(finding, visible)) {
+      for (ProblemFinding root : roots(finding, visible, pending)) {
         List<ProblemFinding> consequences = byCause.computeIfAbsent(root, any -> new ArrayList<>());
         if (!root.equals(finding)) {
           consequences.add(finding);
@@ -61,7 +63,7 @@ final class RootCauseAnalysis {
       }
     }
     return visible.stream()
-        .filter(byCause::containsKey)
+        .filter(root -> byCause.containsKey(root) && !pending.contains(root))
         .map(root -> root.seenBy(caller, byCause.getOrDefault(root, List.of())))
         .toList();
   }
@@ -70,8 +72,8 @@ final class RootCauseAnalysis {
    * Returns the root causes of a finding. Visited findings are removed from the candidates, so the
    * recursion cannot loop.
    */
-  private static Set<ProblemFinding> roots(
-      ProblemFinding finding, List<ProblemFinding> candidates) {
+  static Set<ProblemFinding> roots(
+      ProblemFinding finding, List<ProblemFinding> candidates, Set<ProblemFinding> pending) {
     Set<ProblemFinding> roots = new HashSet<>();
     for (Predicate<ProblemFinding> part : finding.parts()) {
       List<ProblemFinding> others =
@@ -80,8 +82,9 @@ final class RootCauseAnalysis {
       if (cause.isEmpty()) {
         return Set.of(finding);
       }
-      roots.addAll(roots(cause.get(), others));
+      roots.addAll(roots(cause.get(), others, pending));
     }
-    return roots.isEmpty() ? Set.of(finding) : roots;
+    // A problem must not vanish below causes that are not shown yet.
+    return pending.containsAll(roots) ? Set.of(finding) : roots;
   }
 }

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentMessage.IdClaimed;
@@ -42,11 +43,16 @@ public final class LiveAgents extends AgentRegistry {
   private final LinkProbeResults links = new LinkProbeResults(this);
   private final ViewSyncTracker views = new ViewSyncTracker(this);
   private final SiteDiagnosisStore diagnoses = new SiteDiagnosisStore(this);
+  private final SiteContacts contacts = new SiteContacts(this);
   private @Nullable Instant firstHeard;
   private Instant ownedSince = Instant.MIN;
 
   public ViewSyncTracker views() {
     return views;
+  }
+
+  public SiteContacts contacts() {
+    return contacts;
   }
 
   public SiteDiagnosisStore diagnoses() {
@@ -104,6 +110,7 @@ public final class LiveAgents extends AgentRegistry {
    * do not answer.
    */
   public List<RegionId> dueRollCalls(ClusterState state, Instant now) {
+    contacts.update(state, now);
     List<AgentTask> tasks = state.tasks().publishedSince(Instant.MIN);
     Set<RegionId> withTasks = tasks.stream().map(AgentTask::region).collect(Collectors.toSet());
     return regions().stream()
@@ -111,7 +118,8 @@ public final class LiveAgents extends AgentRegistry {
             region ->
                 withTasks.contains(region)
                     || views.isOverdue(region, now)
-                    || isInDoubt(region, now))
+                    || isInDoubt(region, now)
+                    || contacts.needsRollCall(region, now))
         .filter(region -> recordRollCall(region, now))
         .toList();
   }
@@ -142,10 +150,15 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   /**
-   * Whether the region has had no agent for a minute. Always false until this coordinator has heard
-   * from at least one agent.
+   * Whether the region has had no agent for a minute, and is not reconnecting. Always false until
+   * this coordinator has heard from at least one agent.
    */
-  public synchronized boolean isAway(RegionId region, Instant now) {
+  public boolean isAway(RegionId region, Instant now) {
+    // Ask outside this object's lock, because SiteContacts calls back while it holds its own.
+    return isLongSilent(region, now) && contacts.of(region, now) != SiteContact.RECONNECTING;
+  }
+
+  private synchronized boolean isLongSilent(RegionId region, Instant now) {
     @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
     return last != null && last.plus(ABSENCE).isBefore(now) && !isAlive(region, now);
   }

@@ -134,7 +134,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
       return json;
     }
     if (!agents.isAlive(operation.region(), now)) {
-      return json.waitingFor(WaitingReasons.noAgent(operation.region()));
+      return json.waitingFor(WaitingReasons.noAgent(agents, operation.region(), now));
     }
     return state.verifications().isQueued(operation.operationId())
         ? json.waitingFor("other verifications in the region come first")
@@ -209,7 +209,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   private Optional<UnusableReason> withoutAgent(Image image, Instant now) {
     return image.status() == ImageStatus.AVAILABLE && agents.isAway(image.region(), now)
         ? Optional.of(
-            new UnusableReason(ImageStatus.UNREACHABLE, WaitingReasons.noAgent(image.region())))
+            new UnusableReason(
+                ImageStatus.UNREACHABLE, WaitingReasons.noAgent(agents, image.region(), now)))
         : Optional.empty();
   }
 

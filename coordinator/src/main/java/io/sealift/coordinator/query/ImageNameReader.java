@@ -336,7 +336,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             copies.hasAgent().test(region)
                 ? behindPaused(copies.named(), region)
                     .orElse(new Blocked("waits for its turn", false))
-                : new Blocked("the region is offline", false))
+                : new Blocked("the region is not connected", false))
         : Optional.empty();
   }
 

@@ -75,6 +75,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return new RegionJson(
         region,
         alive.size(),
+        Optional.of(OpenEnum.of(agents.contacts().of(region, now))),
         agents
             .lastHeard(region)
             .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),

@@ -38,8 +38,12 @@ record WaitingReasons(
         .or(() -> withoutData(target));
   }
 
-  static String noAgent(RegionId region) {
-    return "region %s is offline".formatted(region);
+  static String noAgent(LiveAgents agents, RegionId region, Instant now) {
+    return switch (agents.contacts().of(region, now)) {
+      case ONLINE, RECONNECTING -> "region %s is reconnecting".formatted(region);
+      case UNKNOWN -> "the head office cannot hear region " + region;
+      case OFFLINE -> "region %s is offline".formatted(region);
+    };
   }
 
   private static FailureJson reason(FailureCode code, String message) {
@@ -80,7 +84,7 @@ record WaitingReasons(
         agents
             .needsUpgrade(target.region(), now)
             .map(why -> reason(FailureCode.NEEDS_UPGRADE, why))
-            .orElseGet(() -> reason(FailureCode.NO_AGENT, noAgent(target.region()))));
+            .orElseGet(() -> reason(FailureCode.NO_AGENT, noAgent(agents, target.region(), now))));
   }
 
   private Optional<FailureJson> outage(TargetId id) {

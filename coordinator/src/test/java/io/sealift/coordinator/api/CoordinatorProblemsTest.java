@@ -17,14 +17,17 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
 
   @Test
   void aSilentKafkaIsNamedInPlaceOfTheAgents() throws Exception {
-    pass(60);
-    assertThat(listed(BOB_KEY)).containsExactly("NO_AGENT east", "NO_AGENT west");
+    pass(61);
+    assertThat(listed(BOB_KEY)).containsExactly("HEAD_OFFICE_CUT_OFF cluster");
 
     api.kafka.reportLasting("Kafka", "does not answer");
 
     assertThat(listed(BOB_KEY)).containsExactly("KAFKA_UNAVAILABLE cluster");
     assertThat(consequences(BOB_KEY, ProblemCode.KAFKA_UNAVAILABLE))
-        .containsExactly("The state of east is unknown", "The state of west is unknown");
+        .containsExactly(
+            "The head office is cut off from its sites",
+            "The state of east is unknown",
+            "The state of west is unknown");
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AgentId;
@@ -354,6 +355,8 @@ final class ProblemsTest extends ProblemsFixture {
                     new SourceSnapshot(WEST, new SnapshotId("s-source"), new DataKeyId("c-1")))));
     api.cluster.job("j-web", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Preflight(NOW));
 
+    assertThat(listed(ALICE_KEY)).isEmpty();
+    pass(60, EAST, WEST);
     assertThat(listed(ALICE_KEY)).containsExactly("LINK_CLOSED west/east");
     assertThat(listed(BOB_KEY)).isEmpty();
     JsonNode closed = problem(ALICE_KEY, ProblemCode.LINK_CLOSED);
@@ -362,15 +365,43 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(remedy(ProblemCode.LINK_CLOSED))
         .isEqualTo("image import FILE --name NAME:VERSION --region east");
     RegionId hub = new RegionId("hub");
-    api.agents.recordRegistration(TestAgents.agent("a-hub", hub, 1, 1, NOW), NOW);
+    pass(0, hub);
     probeWest(hub, empty());
     assertThat(remedy(ProblemCode.LINK_CLOSED)).isEqualTo("region set east --via HUB");
 
     probeWest(EAST, empty());
+    pass(30, EAST, WEST);
     assertThat(listed(ADMIN_KEY)).isEmpty();
     probeWest(EAST, Optional.of("no answer"));
     api.cluster.target("j-web", ALICE, JobKind.COPY, new TargetState.Paused(NOW));
     assertThat(listed(ADMIN_KEY)).isEmpty();
+    pass(60, EAST, WEST);
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+  }
+
+  @Test
+  void aSourceThatIsClosedToItsSitesIsOneProblem() throws Exception {
+    RegionId far = new RegionId("far");
+    pass(0, far);
+    api.cluster.put(
+        api.cluster
+            .snapshot("s-web", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING)
+            .withSource(
+                Optional.of(
+                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new DataKeyId("c-1")))));
+    api.cluster.job("j-web", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Preflight(NOW));
+    TargetCopy toEast = api.view.read(state -> state.work().openTargets().iterator().next());
+    api.cluster.put(toEast.withRegion(far));
+    probeWest(EAST, Optional.of("no answer"));
+    probeWest(far, Optional.of("no answer"));
+    assertThat(listed(ALICE_KEY)).isEmpty();
+
+    pass(60, EAST, WEST, far);
+
+    assertThat(listed(ALICE_KEY)).containsExactly("SOURCE_CLOSED west");
+    assertThat(consequences(ALICE_KEY, ProblemCode.SOURCE_CLOSED))
+        .containsExactlyInAnyOrder("east cannot reach west", "far cannot reach west");
+    assertThat(listed(BOB_KEY)).isEmpty();
   }
 
   private void probeWest(RegionId from, Optional<String> problem) {

@@ -27,13 +27,14 @@ final class SiteProblemTest {
   }
 
   @Test
-  void aSiteIsBehindOnceAChangeIsOlderThanItsPropagation(@TempDir Path directory) throws Exception {
+  void aSiteIsBehindOnceAChangeHasWaitedForAMinute(@TempDir Path directory) throws Exception {
     try (ApiFixture api = new ApiFixture(directory)) {
       Instant changed = api.now;
       api.agents.views().setDesiredView(EAST, "view-2", changed);
       assertThat(problemsAfter(5, api)).isEmpty();
 
-      JsonNode problems = problemsAfter(6, api);
+      assertThat(problemsAfter(6, api)).isEmpty();
+      JsonNode problems = problemsAfter(60, api);
 
       assertThat(problems.findValuesAsText("code")).containsExactly("SITE_BEHIND");
       JsonNode behind = problems.path(0);
@@ -41,7 +42,8 @@ final class SiteProblemTest {
       assertThat(behind.path("detail").asText()).contains("disabled keys", "not confirmed");
       assertThat(Instant.parse(behind.path("since").asText())).isEqualTo(changed);
       api.agents.views().keepLastView(EAST, Optional.empty(), api.now);
-      assertThat(problemsAfter(0, api)).isEmpty();
+      assertThat(problemsAfter(29, api)).hasSize(1);
+      assertThat(problemsAfter(1, api)).isEmpty();
     }
   }
 }

@@ -12,10 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.batch.RepeatReason;
 import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccountId;
@@ -205,6 +207,29 @@ class DispatchTest {
     assertThat(cluster.all(TaskMessage.CopySegment.class).map(t -> t.head().taskId()))
         .contains(first.head().taskId());
     assertThat(cluster.tasks).allSatisfy(task -> assertThat(task.head().dispatch()).isEqualTo(2));
+  }
+
+  @Test
+  void theTimeoutOfATaskBacksOffAndEachRepeatIsCountedWithItsReason() {
+    cluster.accepted(ACME, new Command.SubmitCopy(copy("t", cluster.image(0), to(SOUTH))));
+
+    cluster.listen(Duration.ofSeconds(70), SOUTH, 1, 1);
+
+    List<TaskMessage.PrepareTarget> published =
+        cluster.all(TaskMessage.PrepareTarget.class).toList();
+    assertThat(published).hasSize(4);
+    cluster.fail(published.get(3), FailureCode.SOURCE_UNREACHABLE);
+    assertThat(cluster.last.repeats()).containsExactly(RepeatReason.OUTAGE);
+  }
+
+  @Test
+  void aRegionIsAbsentOnlyAfterAMinuteOfSilence() {
+    cluster.agents(SOUTH, 1, 1);
+
+    cluster.pass(Duration.ofSeconds(50));
+    assertThat(RegionAbsence.of(cluster.state, SOUTH)).isEmpty();
+    cluster.pass(Duration.ofSeconds(11));
+    assertThat(RegionAbsence.of(cluster.state, SOUTH)).isPresent();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.sealift.protocol.api.RegionJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Computes the problems that a site or a host can influence. One failure would hide all. */
 public final class FuzzedProblems {
@@ -29,6 +30,6 @@ public final class FuzzedProblems {
     ClusterChecks.clocks(state, regions.agents(), now, found);
 
     found.forEach(finding -> finding.since(now));
-    return RootCauseAnalysis.fold(found, CallerIdentity.NOBODY);
+    return RootCauseAnalysis.fold(found, Set.of(), CallerIdentity.NOBODY);
   }
 }

@@ -165,8 +165,8 @@ public final class AttemptContext implements StopSignal {
   }
 
   /** Returns this attempt's entry for the agent's periodic progress report. */
-  RunningAttempt progress() {
-    return new RunningAttempt(head, attempt, bytesDone);
+  RunningAttempt progress(TaskHeader newest) {
+    return new RunningAttempt(newest, attempt, bytesDone);
   }
 
   /**
@@ -185,12 +185,12 @@ public final class AttemptContext implements StopSignal {
    * Reports the hung attempt as failed, from another thread. If the attempt's thread ever
    * continues, its next {@link #check} throws.
    */
-  void giveUp(String reason) {
+  void giveUp(TaskHeader newest, String reason) {
     isGivenUp = true;
     dependencies
         .reporter()
         .sendBestEffort(
-            new AttemptFailed(head, attempt, agentId(), hangCode(), new UntrustedText(reason)));
+            new AttemptFailed(newest, attempt, agentId(), hangCode(), new UntrustedText(reason)));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.SiteMetricNames;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class AttemptMetrics {
     // Register each counter at zero, or monitoring would miss its first increase.
     List.of("copied", "sealed", "zero", "uploaded", "downloaded", "verified").forEach(this::bytes);
     List.of("sealed", "failed").forEach(this::segments);
+    List.of("running", "finished").forEach(this::duplicates);
     for (Class<?> kind : TaskMessage.class.getPermittedSubclasses()) {
       List.of("done", "failed").forEach(outcome -> durations(StrictJson.nameOf(kind), outcome));
     }
@@ -50,6 +52,11 @@ public final class AttemptMetrics {
    */
   public Counter bytes(String path) {
     return meters.counter(MetricNames.BYTES, "path", path);
+  }
+
+  /** Counts repeated tasks that cost no work, by the state of their first attempt. */
+  public Counter duplicates(String first) {
+    return meters.counter(SiteMetricNames.DUPLICATE_TASKS, "first", first);
   }
 
   public Counter readRequests() {

@@ -8,6 +8,8 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.ReportMessage.AttemptsRunning;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.Map;
@@ -46,10 +48,18 @@ public final class RunningAttempts {
     /** How long the attempt has shown no activity. Only the watchdog thread uses it. */
     Duration silence = Duration.ZERO;
 
+    /** The newest dispatch of the task that has arrived while this attempt ran. */
+    volatile Optional<TaskMessage> repeat = Optional.empty();
+
     Attempt(AttemptContext context, Optional<SnapshotId> base, Runnable freeSlot) {
       this.context = context;
       this.base = base;
       this.freeSlot = freeSlot;
+    }
+
+    /** Returns the task's newest header, because the engine ignores failures under older ones. */
+    TaskHeader head() {
+      return repeat.map(TaskMessage::head).orElse(context.head());
     }
   }
 
@@ -78,8 +88,33 @@ public final class RunningAttempts {
     attempts.put(attempt, new Attempt(attempt, base, freeSlot));
   }
 
-  public void ended(AttemptContext attempt) {
-    attempts.remove(attempt);
+  /**
+   * Like {@link #started}, unless another attempt works on the task and does not hang. Then returns
+   * false, and that attempt stands in for this dispatch too.
+   */
+  public synchronized boolean tryStart(
+      AttemptContext attempt, TaskMessage task, Runnable freeSlot) {
+    Optional<Attempt> other =
+        running().filter(each -> each.head().taskId().equals(task.head().taskId())).findAny();
+    if (other.isEmpty()) {
+      started(
+          attempt,
+          task instanceof TaskMessage.CopySegment copy ? copy.base() : Optional.empty(),
+          freeSlot);
+    } else if (task.head().dispatch() > other.get().head().dispatch()) {
+      other.get().repeat = Optional.of(task);
+    }
+    return other.isEmpty();
+  }
+
+  /**
+   * Removes the attempt. Returns the newer dispatch for which it stood in, unless the attempt hung.
+   * The caller must run that task if the attempt had no success.
+   */
+  public synchronized Optional<TaskMessage> ended(AttemptContext attempt) {
+    return Optional.ofNullable(attempts.remove(attempt))
+        .filter(last -> !attempt.isGivenUp())
+        .flatMap(last -> last.repeat);
   }
 
   /**
@@ -89,7 +124,7 @@ public final class RunningAttempts {
   public Optional<AttemptsRunning> message(AgentId agentId, RegionId region) {
     AttemptsRunning message =
         new AttemptsRunning(
-            agentId, region, running().map(each -> each.context.progress()).toList());
+            agentId, region, running().map(each -> each.context.progress(each.head())).toList());
     return message.attempts().isEmpty() ? Optional.empty() : Optional.of(message);
   }
 
@@ -119,6 +154,7 @@ public final class RunningAttempts {
         .setCause(place)
         .log("attempt hangs, giving it up");
     context.giveUp(
+        attempt.head(),
         "agent %s made no progress for %d s: a read or write does not return"
             .formatted(context.agentId(), attempt.silence.toSeconds()));
     attempt.freeSlot.run();

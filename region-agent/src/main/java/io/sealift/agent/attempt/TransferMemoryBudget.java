@@ -70,6 +70,11 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
     return heapBytes * 5 / 32;
   }
 
+  /** The most bytes that interrupted downloads keep, while no other work needs that heap. */
+  public long partialReads() {
+    return heapBytes / 16;
+  }
+
   /** Returns the maximum number of concurrent user uploads and downloads. */
   public int userTransfers() {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, users() / USER_BYTES));

@@ -35,9 +35,15 @@ public final class InboundLinks {
 
   private final Map<RegionId, Link> links = new ConcurrentHashMap<>();
   private final Semaphore further;
+  private final PartialReads partialReads;
 
   public InboundLinks(TransferMemoryBudget memory) {
     this.further = new Semaphore(memory.furtherConnections());
+    this.partialReads = new PartialReads(memory.partialReads());
+  }
+
+  PartialReads partialReads() {
+    return partialReads;
   }
 
   Link from(RegionId region) {

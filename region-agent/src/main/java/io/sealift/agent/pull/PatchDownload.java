@@ -27,6 +27,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -53,7 +54,7 @@ public final class PatchDownload implements AutoCloseable {
   private static final int MAX_TRIES = 3;
 
   /** A patch file at the source, with its key and its decrypted head. */
-  record File(String path, PatchCipher key, PatchTable head) {}
+  record File(PartialReads.RemoteFile remote, PatchCipher key, PatchTable head) {}
 
   /**
    * The older version in this region, to which the patch is applied.
@@ -191,7 +192,7 @@ public final class PatchDownload implements AutoCloseable {
       try {
         PatchTable head = key.openHead(bytes);
         segment.require(head.hashes());
-        return new File(path, key, head);
+        return new File(new PartialReads.RemoteFile(path, Hashes.sha256Hex(bytes)), key, head);
       } catch (FailureException e) {
         key.close();
         if (tries == MAX_TRIES) {

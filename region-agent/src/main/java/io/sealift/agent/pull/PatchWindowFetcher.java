@@ -29,7 +29,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
    */
   private static final int MAX_MISMATCHES = 4;
 
-  /** The size of one read. After a broken connection, only the last read is repeated. */
+  /** The size of one read, and of one request under a rate limit. */
   private static final int PIECE_BYTES = 128 << 10;
 
   /** Applies a decrypted patch window. Returns whether all its blocks have matched their hashes. */
@@ -115,7 +115,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
     return part -> {
       List<PatchTable.WindowLocation> units = unitsOf(part);
       pull.need(
-          file.path(),
+          file.remote(),
           ByteRange.coalesce(units.stream().map(PatchTable.WindowLocation::range).toList()));
       for (PatchTable.WindowLocation place : units) {
         if (isUseless) {
@@ -146,16 +146,17 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   private Optional<PatchWindow> get(SegmentDownloader pull, PatchTable.WindowLocation place)
       throws FailureException {
     byte[] sealed = new byte[(int) place.range().length()];
+    int at = 0;
     try {
-      for (int at = 0; at < sealed.length; at += PIECE_BYTES) {
+      for (; at < sealed.length; at += PIECE_BYTES) {
         int length = Math.min(PIECE_BYTES, sealed.length - at);
         long offset = place.range().first() + at;
         if (pull.rate().region().isLimited()) {
           // Request one small range: a whole patch window would burst past the rate limit.
-          pull.need(file.path(), List.of(new ByteRange(offset, offset + length)));
+          pull.need(file.remote(), List.of(new ByteRange(offset, offset + length)));
           pull.rate().request(length);
         } else if (!pull.needs(offset)) {
-          pull.need(file.path(), List.of(new ByteRange(offset, place.range().end())));
+          pull.need(file.remote(), List.of(new ByteRange(offset, place.range().end())));
         }
         pull.readAt(offset, ByteBuffer.wrap(sealed, at, length));
       }
@@ -164,6 +165,9 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
       if (!(e instanceof EnvelopeException)
           && e.code() != FailureCode.UNSUPPORTED
           && e.code() != FailureCode.NEEDS_UPGRADE) {
+        if (at < sealed.length) {
+          pull.unread(place.range().first(), ByteBuffer.wrap(sealed, 0, at));
+        }
         throw e;
       }
       LOGGER

@@ -5,12 +5,12 @@ import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.TamperedBlockException;
+import io.sealift.agent.pull.PartialReads.RemoteFile;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.BlockPortUrlPath;
 import io.sealift.agent.transfer.SegmentResponseBody;
 import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.blocks.transfer.LinkSpeedEstimator;
-import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.SnapshotGeometry;
@@ -59,7 +59,7 @@ public final class SegmentDownloader implements AutoCloseable {
   private final StopSignal stop;
   private final AtomicLong receivedBytes;
   private final PullRateLimiter rate;
-  private String path = "";
+  private RemoteFile file = new RemoteFile("", "");
   private List<ByteRange> needed;
   private @Nullable SegmentResponseBody body;
   private @Nullable QualifiedAgentId serving;
@@ -152,15 +152,17 @@ public final class SegmentDownloader implements AutoCloseable {
   /**
    * Declares which byte ranges of the remote file the caller will read next, so that only those are
    * requested. The caller must read them in ascending order.
-   *
-   * @param file the file's URL path at the block port
    */
-  void need(String file, List<ByteRange> ranges) {
-    if (!file.equals(path)) {
+  void need(RemoteFile next, List<ByteRange> ranges) {
+    if (!next.path().equals(file.path())) {
       disconnect();
     }
-    path = file;
+    file = next;
     needed = ranges;
+  }
+
+  void need(String path, List<ByteRange> ranges) {
+    need(new RemoteFile(path, ""), ranges);
   }
 
   PullRateLimiter rate() {
@@ -186,7 +188,6 @@ public final class SegmentDownloader implements AutoCloseable {
   }
 
   private void received(long bytes) {
-    receivedBytes.addAndGet(bytes);
     long now = System.nanoTime();
     link().rate().arrived(bytes, receivedAtNanos, now);
     receivedAtNanos = now;
@@ -230,7 +231,7 @@ public final class SegmentDownloader implements AutoCloseable {
           .log("bad segment head, fetching it again");
       chooseAgentAgain();
     }
-    throw damaged("the head", 0);
+    throw new SourceDamageCheck(this, sources.blocks(), stop).failure("the head", 0);
   }
 
   /**
@@ -265,7 +266,7 @@ public final class SegmentDownloader implements AutoCloseable {
         chooseAgentAgain();
       }
     }
-    throw damaged("block " + block, block);
+    throw new SourceDamageCheck(this, sources.blocks(), stop).failure("block " + block, block);
   }
 
   <T> T ask(SourceAgentSelector.Call<T> call) throws FailureException {
@@ -288,53 +289,46 @@ public final class SegmentDownloader implements AutoCloseable {
     return lastReadNanos;
   }
 
-  /**
-   * Asks the source to verify its stored copy of data that keeps arriving corrupt. Returns {@code
-   * SOURCE_CORRUPT} if its signed response confirms damage, or {@code TRANSFER_CORRUPT} if the copy
-   * is intact. Repeated corruption alone proves nothing, because an attacker could alter every
-   * transfer.
-   */
-  private FailureException damaged(String part, int block) {
-    String what = part + " of " + wanted.name();
-    BlockClient.RangeRequest check =
-        new BlockClient.RangeRequest(
-            BlockPortUrlPath.ofCheck(wanted.source().snapshotId(), segment(), block),
-            List.of(new ByteRange(0, 1)),
-            wanted.ticket());
-    try {
-      ask(agent -> sources.blocks().pull(agent, check, stop)).close();
-      return new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
-    } catch (FailureException e) {
-      return switch (e.code()) {
-        case SOURCE_CORRUPT ->
-            new FailureException(e.code(), what + " is damaged at the source", e);
-        case UNSUPPORTED ->
-            new FailureException(
-                FailureCode.TRANSFER_CORRUPT,
-                what + " arrived damaged, and the source cannot check it",
-                e);
-        default -> e;
-      };
-    }
-  }
-
   /** Fills the buffer from this offset of the remote file. Reconnects if the connection breaks. */
   void readAt(long offset, ByteBuffer target) throws FailureException {
     int start = target.position();
     stop.check();
-    rate.read(target.remaining());
+    PartialReads partial = sources.links().partialReads();
+    partial.take(file, offset, target);
+
+    int length = target.limit() - start;
+    try {
+      if (target.hasRemaining()) {
+        fetch(new ByteRange(offset, offset + length), target);
+      }
+      receivedBytes.addAndGet(length);
+    } catch (FailureException e) {
+      partial.keep(file, offset, target.duplicate().flip().position(start));
+      throw e;
+    }
+  }
+
+  /** Keeps bytes that were read but not used, for the next {@link #readAt} of any attempt. */
+  void unread(long offset, ByteBuffer bytes) {
+    receivedBytes.addAndGet(-bytes.remaining());
+    sources.links().partialReads().keep(file, offset, bytes);
+  }
+
+  /** Fills the rest of the buffer with the last bytes of the range. */
+  private void fetch(ByteRange whole, ByteBuffer target) throws FailureException {
+    int count = target.remaining();
+    rate.read(count);
     for (int breaks = 0; ; breaks++) {
       long tried = System.nanoTime();
+      ByteRange rest = new ByteRange(whole.end() - target.remaining(), whole.end());
       try {
-        target.position(start);
-        SegmentResponseBody from = connected(offset);
+        SegmentResponseBody from = connected(rest);
         long began = System.nanoTime();
         from.readFully(target);
-        lastReadNanos = System.nanoTime() - began;
-        link()
-            .connections()
-            .arrived(target.position() - start, from.roundTripNanos(), System.nanoTime());
-        received(target.position() - start);
+        // Scale the time to the whole range, or a resumed read would make the link look fast.
+        lastReadNanos = (System.nanoTime() - began) * whole.length() / rest.length();
+        link().connections().arrived(count, from.roundTripNanos(), System.nanoTime());
+        received(count);
         return;
       } catch (FailureException e) {
         // If connecting has timed out, no source agent answers. Then fail now instead of retrying.
@@ -352,21 +346,21 @@ public final class SegmentDownloader implements AutoCloseable {
         LOGGER
             .atInfo()
             .addKeyValue("source", wanted.name())
-            .addKeyValue("offset", offset)
+            .addKeyValue("offset", whole.end() - target.remaining())
             .addKeyValue("reason", e.getMessage())
             .log("connection lost, continuing at the same byte");
       }
     }
   }
 
-  private SegmentResponseBody connected(long offset) throws FailureException {
+  private SegmentResponseBody connected(ByteRange read) throws FailureException {
     SegmentResponseBody current = body;
-    if (current != null && current.isAt(offset)) {
+    if (current != null && current.isAt(read.first())) {
       return current;
     }
     disconnect();
-    BlockClient.RangeRequest pull =
-        new BlockClient.RangeRequest(path, neededFrom(offset), wanted.ticket());
+    List<ByteRange> ranges = sources.links().partialReads().toRequest(file, needed, read);
+    var pull = new BlockClient.RangeRequest(file.path(), ranges, wanted.ticket());
     SegmentResponseBody opened =
         ask(
             agent -> {
@@ -376,14 +370,6 @@ public final class SegmentDownloader implements AutoCloseable {
     body = opened;
     timer.lap(StageTimer.Stage.SOURCE);
     return opened;
-  }
-
-  private List<ByteRange> neededFrom(long offset) {
-    return needed.stream()
-        .filter(range -> range.end() > offset)
-        .map(range -> new ByteRange(Math.max(offset, range.first()), range.end()))
-        .limit(BlockClient.RangeRequest.MAX_RANGES)
-        .toList();
   }
 
   void disconnect() {

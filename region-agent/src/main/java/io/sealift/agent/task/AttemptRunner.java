@@ -27,17 +27,39 @@ public record AttemptRunner(
     IdSource ids,
     AttemptMetrics metrics,
     AttemptContext.Dependencies dependencies,
-    RunningAttempts running) {
+    RunningAttempts running,
+    TaskResultCache results) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AttemptRunner.class);
 
+  public AttemptRunner(
+      TaskHandlerRegistry tasks,
+      IdSource ids,
+      AttemptMetrics metrics,
+      AttemptContext.Dependencies dependencies,
+      RunningAttempts running) {
+    this(tasks, ids, metrics, dependencies, running, new TaskResultCache());
+  }
+
   /**
-   * Works on the task, and returns when the result, good or bad, is durably reported.
+   * Works on the task, and returns when the result, good or bad, is durably reported. Returns at
+   * once if this agent already works on the task.
    *
    * @param trace the attempt's span
    * @param freeSlot called by another thread if the attempt hangs
    * @throws ReportFailedException if Kafka did not acknowledge the result
    */
-  public void run(TaskMessage given, TraceParent trace, Runnable freeSlot)
+  public void run(TaskMessage task, TraceParent trace, Runnable freeSlot)
+      throws ReportFailedException {
+    Optional<TaskMessage> next = Optional.of(task);
+    while (next.isPresent()) {
+      next = runOnce(next.get(), trace, freeSlot);
+    }
+  }
+
+  /**
+   * Returns the task's newer dispatch, with its new tickets, if one arrived and is still needed.
+   */
+  private Optional<TaskMessage> runOnce(TaskMessage given, TraceParent trace, Runnable freeSlot)
       throws ReportFailedException {
     TaskMessage task =
         given instanceof TaskMessage.CopySegment copy
@@ -47,19 +69,37 @@ public record AttemptRunner(
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + ids.next());
     AttemptContext context =
         new AttemptContext(dependencies, trace, task.head(), attempt, policyOf(task));
-    running.started(
-        context,
-        task instanceof TaskMessage.CopySegment copy ? copy.base() : Optional.empty(),
-        freeSlot);
-    long start = System.nanoTime();
+    if (!running.tryStart(context, task, freeSlot)) {
+      metrics.duplicates("running").increment();
+      return Optional.empty();
+    }
     try {
-      AttemptReport result = attempt(context, task);
-      context.publish(result);
-      count(task, result, System.nanoTime() - start);
+      return complete(context, task) ? Optional.empty() : running.ended(context);
+    } catch (ReportFailedException e) {
+      return Optional.of(running.ended(context).orElseThrow(() -> e));
     } finally {
       running.ended(context);
       dependencies.directives().attemptEnded(task.head().jobId());
     }
+  }
+
+  /** Does the work unless it is done already, and reports the result. Returns true on success. */
+  private boolean complete(AttemptContext context, TaskMessage task) throws ReportFailedException {
+    Optional<AttemptReport> known = results.of(task);
+    if (known.isPresent()) {
+      metrics.duplicates("finished").increment();
+      context.publish(known.get());
+      return true;
+    }
+    long start = System.nanoTime();
+    AttemptReport result = attempt(context, task);
+    context.publish(result);
+    count(task, result, System.nanoTime() - start);
+    if (result instanceof AttemptFailed) {
+      return false;
+    }
+    results.succeeded(task, result);
+    return true;
   }
 
   private static StopPolicy policyOf(TaskMessage task) {

@@ -27,4 +27,9 @@ public final class PretendedLinks {
   public static void makeShort(InboundLinks links, RegionId region) {
     links.from(region).connections().arrived(0, 0, 0);
   }
+
+  /** Forgets the bytes of unfinished blocks, as a restart of the agent does. */
+  public static void forgetPartialReads(InboundLinks links) {
+    links.partialReads().clear();
+  }
 }

@@ -55,6 +55,9 @@ public final class AgentRoster {
     /** The last time when no slot was free. */
     Instant full = Instant.EPOCH;
 
+    /** When a registration last expired, unless an agent has signed off since then. */
+    Instant expiredAt = Instant.MIN;
+
     /**
      * The time at which each agent's registration expired without being renewed. An entry is kept
      * for {@link #STALL}.
@@ -71,6 +74,7 @@ public final class AgentRoster {
     void leave(AgentId id) {
       moves += agents.containsKey(id) ? 1 : 0;
       stalled.remove(id);
+      expiredAt = Instant.MIN;
       remove(id);
     }
 
@@ -133,6 +137,7 @@ public final class AgentRoster {
       TimestampedId<AgentId> silent = region.byTime.first();
       region.leave(silent.id());
       region.stalled.put(silent.id(), silent.at());
+      region.expiredAt = silent.at();
     }
     region.stalled.values().removeIf(since -> since.plus(STALL).isBefore(time));
     return region;
@@ -179,6 +184,11 @@ public final class AgentRoster {
    */
   public boolean mayHaveAgent(RegionId region, Instant time) {
     return agents(region, time) > 0 || !at(region, time).stalled.isEmpty();
+  }
+
+  /** Whether an agent fell silent so recently that the region must not count as absent yet. */
+  public boolean isReconnecting(RegionId region, Instant time) {
+    return at(region, time).expiredAt.plus(AgentMessage.RECONNECT).isAfter(time);
   }
 
   public int agents(RegionId region, Instant time) {

@@ -63,7 +63,7 @@ public final class BatchChanges {
   private final Map<String, TraceParent> eventCauses = new HashMap<>();
   private Optional<TraceParent> cause = Optional.empty();
   private int fenced;
-  private int redispatched;
+  private final List<RepeatReason> repeats = new ArrayList<>();
 
   /** A target that changed its state. */
   public record TargetTransition(TargetCopy before, TargetCopy after) {}
@@ -78,7 +78,7 @@ public final class BatchChanges {
       int archived,
       int renewed,
       int fenced,
-      int redispatched) {
+      int repeats) {
     public static final Savepoint START = new Savepoint(0, 0, 0, 0, 0, 0, 0, 0, 0);
   }
 
@@ -114,7 +114,7 @@ public final class BatchChanges {
         archived.size(),
         renewed.size(),
         fenced,
-        redispatched);
+        repeats.size());
   }
 
   /** Undoes everything since the savepoint, in the state too. */
@@ -131,7 +131,7 @@ public final class BatchChanges {
     cut(archived, mark.archived());
     cut(renewed, mark.renewed());
     fenced = mark.fenced();
-    redispatched = mark.redispatched();
+    cut(repeats, mark.repeats());
   }
 
   /**
@@ -142,7 +142,7 @@ public final class BatchChanges {
     List.of(log, tasks, directedJobs, events, moves, archived, renewed).forEach(List::clear);
     eventCauses.clear();
     fenced = 0;
-    redispatched = 0;
+    repeats.clear();
   }
 
   private static void cut(List<?> list, int size) {
@@ -214,8 +214,12 @@ public final class BatchChanges {
   public void dispatch(AgentTask task) {
     put(task);
     tasks.add(task);
-    if (task.dispatch() > 1) {
-      redispatched++;
+  }
+
+  /** Counts that the task will be published again, unless this batch has ended it. */
+  public void countRepeat(AgentTask task, RepeatReason reason) {
+    if (state.find(task.key()).isPresent()) {
+      repeats.add(reason);
     }
   }
 
@@ -359,8 +363,8 @@ public final class BatchChanges {
     return fenced;
   }
 
-  public int redispatchedTasks() {
-    return redispatched;
+  public List<RepeatReason> repeats() {
+    return Collections.unmodifiableList(repeats);
   }
 
   public boolean isEmpty() {

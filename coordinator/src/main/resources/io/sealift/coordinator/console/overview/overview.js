@@ -38,12 +38,14 @@ async function load(accounts) {
   };
 }
 
-/** A region can be offline for a short time before that is a problem, but it is not "all right" then. */
+/** A region can be silent for a short time before that is a problem, but it is not "all right" then. */
 function verdictOf(problems, regions) {
   const urgent = problems.filter(needsPerson).length;
-  const offline = regions.filter((region) => region.agents === 0 && region.problems.length === 0).length;
+  const reconnecting = regions.filter(({ contact }) => contact === 'RECONNECTING').length;
+  const offline = regions.filter((region) => region.agents === 0 && region.contact !== 'RECONNECTING' && region.problems.length === 0).length;
   if (urgent > 0) return { tone: 'bad', title: t('overview.problems', { n: urgent }) };
   if (offline > 0) return { tone: 'bad', title: t('overview.offline', { n: offline }) };
+  if (reconnecting > 0) return { tone: 'still', title: t('overview.reconnecting', { n: reconnecting }) };
   return problems.length > 0 ? { tone: 'warn', title: t('overview.warnings', { n: problems.length }) } : { tone: 'good', title: t('overview.good') };
 }
 

@@ -9,10 +9,11 @@ import { needsPerson, toneOfAll } from '../parts/problems.js';
 export const isUnlimited = ({ storeFreeBytes }) => storeFreeBytes === 2 ** 50;
 
 /** An offline region has the colour and the time of its problem. */
-export function Online({ region, agents, lastSeenAt, problems }) {
+export function Online({ region, agents, contact, lastSeenAt, problems }) {
   if (agents > 0) return html`<${State} state="ALIVE" text=${t('region.online')} />`;
   // If the head office hears nobody, it knows nothing about the site.
-  if (problems.some(({ code }) => code === 'KAFKA_UNAVAILABLE' || code === 'COORDINATOR_NOT_READY')) return html`<${State} state="UNKNOWN" />`;
+  if (contact === 'UNKNOWN' || problems.some(({ code }) => code === 'KAFKA_UNAVAILABLE' || code === 'COORDINATOR_NOT_READY')) return html`<${State} state="UNKNOWN" />`;
+  if (contact === 'RECONNECTING') return html`<${State} state="WAITING" text=${t('region.reconnecting')} />`;
   const problem = problems.find((each) => each.code === 'NO_AGENT' && each.region === region);
   const since = lastSeenAt && (problem?.since || lastSeenAt);
   return html`<span title=${since && time(since)}><${State} state=${problem && !needsPerson(problem) ? 'HELD' : 'SILENT'} text=${since ? t('region.offline.since', { when: moment(since) }) : t('region.offline')} /></span>`;

@@ -3,6 +3,7 @@ import { html, useState } from '../html.js';
 import { duration, rate } from '../format.js';
 import { t } from '../texts.js';
 import { State } from '../parts/basics.js';
+import { withConsequences } from '../parts/problems.js';
 import { someOf } from '../versions/facts.js';
 import { FactCard } from './facts.js';
 import { ReceiveSettings } from './settings.js';
@@ -29,8 +30,8 @@ export function Links({ region, hubs, mayChange, onChanged }) {
 }
 
 /** The source, and the one fact that says most about the link now. A closed link that no copy needs is normal. */
-export function LinkSummary({ via, links, bytesPerSecond, limitBytesPerSecond, problems }) {
-  if (problems.some(({ code }) => code === 'LINK_CLOSED')) return html`<${State} state="SILENT" text=${t('links.CLOSED')} />`;
+export function LinkSummary({ region, via, links, bytesPerSecond, limitBytesPerSecond, problems }) {
+  if (problems.flatMap(withConsequences).some((each) => each.code === 'LINK_CLOSED' && each.region === region)) return html`<${State} state="SILENT" text=${t('links.CLOSED')} />`;
   const [best] = links.filter(({ state }) => state === 'OPEN').sort((one, other) => rank(one) - rank(other) || one.roundTripMicros - other.roundTripMicros);
   const source = via ? t('links.route', { region: via }) : best && (best.bytesPerSecond ? t('links.source', { region: best.source }) : t('links.OPEN'));
   const limit = limitBytesPerSecond === 0 ? t('links.off') : limitBytesPerSecond && t('links.most', { rate: rate(limitBytesPerSecond) });

@@ -122,6 +122,12 @@ class LostStateIT {
             () ->
                 assertThat(office().run("sealift status"))
                     .doesNotContain("is behind", "lost decisions"));
+    // Status names a lag only after a minute, but this command warns of it at once.
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(office().run("sealift region set shop --max-offline none"))
+                    .doesNotContain("keeps its earlier"));
     assertRefused("host");
   }
 

@@ -84,7 +84,7 @@ class CloneIT {
     SealiftProcess original = startServer();
     SealiftProcess clone = startClone();
     original.signal("STOP");
-    until(() -> status().contains("is offline"));
+    until(() -> user.get("/v1/regions").findValuesAsText("contact").contains("RECONNECTING"));
     assertThat(clone.out()).doesNotContain(WORKS);
     sites.stop(Role.agent(CLONE));
     // To the agent, another lock file looks like a reboot. The old one keeps its inode in use.

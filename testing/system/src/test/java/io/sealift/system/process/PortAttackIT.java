@@ -94,7 +94,7 @@ class PortAttackIT {
     Awaitility.await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(() -> status().exitCode() == 0 && isReady(api) && isReady(management));
+        .until(() -> isHealthy(status()) && isReady(api) && isReady(management));
   }
 
   @AfterAll
@@ -175,7 +175,7 @@ class PortAttackIT {
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
         .ignoreExceptions()
-        .until(() -> status().exitCode() == 0 && isReady(api) && answer(metrics, "/metrics"));
+        .until(() -> isHealthy(status()) && isReady(api) && answer(metrics, "/metrics"));
     assertThat(answer(management, "/metrics")).isTrue();
     assertThat(roles).allMatch(SealiftProcess::isAlive);
     assertThat(roles).noneMatch(role -> role.out().matches("(?s).*OutOf\\w*MemoryError.*"));
@@ -220,6 +220,10 @@ class PortAttackIT {
       Files.move(saved, marker, StandardCopyOption.ATOMIC_MOVE);
       launchAgent();
     }
+  }
+
+  private static boolean isHealthy(Terminal.Ended status) {
+    return status.exitCode() == 0 && !status.out().contains("RECONNECTING");
   }
 
   private void awaitOnlyProblem(String code, String words) {

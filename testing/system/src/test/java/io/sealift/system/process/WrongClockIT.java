@@ -111,7 +111,9 @@ class WrongClockIT {
     clocks.set(SERVER, Duration.ZERO);
 
     eventually(
-        () -> assertThat(terminal.runHere("status").succeeded().out()).doesNotContain("clock"));
+        () ->
+            assertThat(terminal.runHere("status", "--json").succeeded().out())
+                .doesNotContain("CLOCK_", "RECONNECTING"));
     assertCopies();
     terminal.here("image", "verify", "web:1", "--region", SERVER);
     assertThat(terminal.here("key", "list").toString()).contains(key);
@@ -131,11 +133,16 @@ class WrongClockIT {
     clocks.set(SHOP, Duration.ofDays(4_000));
     eventually(() -> assertThat(terminal.runHere("status").out()).doesNotContain("3 days behind"));
     clocks.set(SHOP, Duration.ofDays(3_000));
-    eventually(() -> assertThat(terminal.runHere("status").out()).contains("shop is offline"));
+    eventually(
+        () ->
+            assertThat(terminal.runHere("status", "--json").out())
+                .containsAnyOf("RECONNECTING", "shop is offline"));
     clocks.set(SHOP, Duration.ZERO);
 
     eventually(
-        () -> assertThat(terminal.runHere("status").succeeded().out()).doesNotContain("clock"));
+        () ->
+            assertThat(terminal.runHere("status", "--json").succeeded().out())
+                .doesNotContain("CLOCK_", "RECONNECTING"));
     assertCopies();
   }
 
@@ -150,7 +157,9 @@ class WrongClockIT {
     clocks.set(SERVER, Duration.ZERO);
 
     eventually(
-        () -> assertThat(terminal.runHere("status").succeeded().out()).doesNotContain("clock"));
+        () ->
+            assertThat(terminal.runHere("status", "--json").succeeded().out())
+                .doesNotContain("CLOCK_", "RECONNECTING"));
     assertCopies();
     terminal.here("image", "verify", "web:1", "--region", SERVER);
     assertThat(newestTimestamp(Topics.JOURNAL)).isBefore(Instant.now().plusSeconds(60));

@@ -1,0 +1,109 @@
+package io.sealift.coordinator.problem;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps problems from flapping. Load alone can delay a view or fail a probe, so such a finding must
+ * last before it becomes a problem, and must stay away before that problem ends. Not thread-safe:
+ * its {@link ProblemMonitor} serializes the calls.
+ */
+final class ProblemHysteresis {
+  private static final Duration RAISE = Duration.ofMinutes(1);
+  private static final Duration CLEAR = Duration.ofSeconds(30);
+
+  private static final Predicate<ProblemFinding> NOISY =
+      RootCauseAnalysis.any(
+          ProblemCode.SITE_BEHIND, ProblemCode.LINK_CLOSED, ProblemCode.SOURCE_CLOSED);
+
+  /** Only heartbeats carry these problems, so a late heartbeat must not end them. */
+  private static final Predicate<ProblemFinding> FROM_HEARTBEATS =
+      RootCauseAnalysis.any(
+          ProblemCode.SITE_CANNOT_WRITE,
+          ProblemCode.STORE_UNAVAILABLE,
+          ProblemCode.STORE_NEARLY_FULL,
+          ProblemCode.KEYS_UNAVAILABLE);
+
+  /** The consequences of these outages need some time to end after them. */
+  private static final Predicate<ProblemFinding> OUTAGE =
+      RootCauseAnalysis.any(ProblemCode.NO_AGENT, ProblemCode.HEAD_OFFICE_CUT_OFF);
+
+  /**
+   * The history of one finding.
+   *
+   * @param dueAt when it becomes a problem of its own, if no other finding explains it until then
+   * @param isRaised whether it was a problem of its own at the last check
+   */
+  private record Track(ProblemFinding finding, Instant seenAt, Instant dueAt, boolean isRaised) {}
+
+  private Map<String, Track> tracks = Map.of();
+  private Instant checkedAt = Instant.MIN;
+
+  /**
+   * Adds the problems that must not end yet to {@code found}, and sets the start of all. Returns
+   * the findings that must not be shown as problems yet.
+   */
+  Set<ProblemFinding> apply(List<ProblemFinding> found, Instant now) {
+    // After the clock was set back, the old times would delay problems for as long as its step.
+    Map<String, Track> before = now.isBefore(checkedAt) ? Map.of() : tracks;
+    checkedAt = now;
+    tracks = new LinkedHashMap<>();
+    Set<String> present = found.stream().map(ProblemFinding::identity).collect(Collectors.toSet());
+    before.values().stream()
+        .filter(old -> !present.contains(old.finding().identity()) && lingers(old, found, now))
+        .toList()
+        .forEach(old -> found.add(old.finding()));
+
+    Map<ProblemFinding, Set<ProblemFinding>> roots = new HashMap<>();
+    found.forEach(finding -> roots.put(finding, RootCauseAnalysis.roots(finding, found, Set.of())));
+    Set<ProblemFinding> pending = new HashSet<>();
+    // Causes come first, because their consequences wait with them.
+    for (ProblemFinding finding :
+        found.stream()
+            .sorted(Comparator.comparing(one -> !roots.getOrDefault(one, Set.of()).contains(one)))
+            .toList()) {
+      Set<ProblemFinding> causes = roots.getOrDefault(finding, Set.of());
+      Instant due = now.plus(NOISY.test(finding) ? RAISE : Duration.ZERO);
+      Track old = before.getOrDefault(finding.identity(), new Track(finding, now, due, false));
+      boolean isRoot = causes.contains(finding);
+      boolean isUnexplained = isRoot || pending.containsAll(causes);
+      if (isRoot) {
+        due = old.dueAt();
+      } else if (finding.code != ProblemCode.NO_AGENT && causes.stream().anyMatch(OUTAGE)) {
+        due = now.plus(NOISY.test(finding) ? RAISE : CLEAR);
+      }
+      boolean isRaised =
+          isUnexplained
+              && !finding.isTentative()
+              && (old.isRaised() || (isRoot && !due.isAfter(now)));
+      if (finding.isTentative() || (isUnexplained && !isRaised)) {
+        pending.add(finding);
+      }
+      finding.since(now).since(old.finding().since());
+      tracks.put(
+          finding.identity(),
+          new Track(
+              finding, present.contains(finding.identity()) ? now : old.seenAt(), due, isRaised));
+    }
+    return pending;
+  }
+
+  private static boolean lingers(Track old, List<ProblemFinding> found, Instant now) {
+    ProblemFinding gone = old.finding();
+    if (NOISY.test(gone)) {
+      return old.isRaised() && old.seenAt().plus(CLEAR).isAfter(now);
+    }
+    return FROM_HEARTBEATS.test(gone)
+        && found.stream()
+            .anyMatch(site -> site.isTentative() && site.region().equals(gone.region()));
+  }
+}

@@ -1,0 +1,43 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.transfer.BlockClient;
+import io.sealift.agent.transfer.BlockPortUrlPath;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.net.http.ByteRange;
+import java.util.List;
+
+/** Finds out whether bad data comes from the source's store or from the network. */
+record SourceDamageCheck(SegmentDownloader pull, BlockClient blocks, StopSignal stop) {
+  /**
+   * Asks the source to verify its stored copy of data that keeps arriving corrupt. Returns {@code
+   * SOURCE_CORRUPT} if its signed response confirms damage, or {@code TRANSFER_CORRUPT} if the copy
+   * is intact. Repeated corruption alone proves nothing, because an attacker could alter every
+   * transfer.
+   */
+  FailureException failure(String part, int block) {
+    SegmentDownloader.SegmentRequest wanted = pull.wanted();
+    String what = part + " of " + wanted.name();
+    BlockClient.RangeRequest check =
+        new BlockClient.RangeRequest(
+            BlockPortUrlPath.ofCheck(wanted.source().snapshotId(), pull.segment(), block),
+            List.of(new ByteRange(0, 1)),
+            wanted.ticket());
+    try {
+      pull.ask(agent -> blocks.pull(agent, check, stop)).close();
+      return new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
+    } catch (FailureException e) {
+      return switch (e.code()) {
+        case SOURCE_CORRUPT ->
+            new FailureException(e.code(), what + " is damaged at the source", e);
+        case UNSUPPORTED ->
+            new FailureException(
+                FailureCode.TRANSFER_CORRUPT,
+                what + " arrived damaged, and the source cannot check it",
+                e);
+        default -> e;
+      };
+    }
+  }
+}
