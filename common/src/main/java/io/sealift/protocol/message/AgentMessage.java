@@ -187,6 +187,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param viewId the id of the view that is saved on disk; empty before the first view
    * @param usedAccessKeys up to 100 keys that hosts have used since the last message
    * @param unsavedViewId a newer view that the agent serves, but cannot save
+   * @param missingPages the pages of the last received head that the agent lacks; absent from
+   *     agents of release 0.1.0
    */
   record ViewApplied(
       AgentId agentId,
@@ -196,12 +198,18 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Optional<String> viewId,
       List<String> usedAccessKeys,
       Optional<OtherAddresses> others,
-      Optional<String> unsavedViewId)
+      Optional<String> unsavedViewId,
+      Optional<List<Integer>> missingPages)
       implements AgentMessage {
+    public static final int PAGES = 256;
     public static final int MAX_ACCESS_KEYS = 100;
     private static final int MAX_CHARACTERS = 128;
 
     public ViewApplied {
+      List<Integer> pages = missingPages.orElse(List.of());
+      if (pages.size() > PAGES || pages.stream().anyMatch(page -> page < 0 || page >= PAGES)) {
+        throw new IllegalArgumentException("a view has the pages 0 to 255");
+      }
       if (usedAccessKeys.size() > MAX_ACCESS_KEYS
           || Stream.concat(
                   Stream.of(publicKey, viewId.orElse(""), unsavedViewId.orElse("")),

@@ -5,6 +5,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.SignedJournalPosition;
@@ -27,7 +28,7 @@ public sealed interface ViewMessage {
    * The number of pages (Kafka records) into which a region's view is split. With 50,000 images in
    * a region, a page has about 400 KiB.
    */
-  int PAGES = 256;
+  int PAGES = AgentMessage.ViewApplied.PAGES;
 
   String key();
 

@@ -44,7 +44,7 @@ public enum Backoff {
    * ends the idle mode in which a site saves traffic.
    */
   UPGRADE(Duration.ofSeconds(2), Duration.ofHours(1)),
-  /** Backoff for resending a site's whole view, with long pauses to spare a slow link. */
+  /** Backoff for resending a site's view, with long pauses to spare a slow link. */
   VIEW(Duration.ofSeconds(5), Duration.ofMinutes(10)),
   /** Backoff for retrying a failed backup, or resending an unanswered backup message. */
   BACKUP(Duration.ofSeconds(20), Duration.ofHours(1)),

@@ -275,6 +275,7 @@ final class TestMessages {
             Optional.of("ab12"),
             List.of("ak-1"),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
   }

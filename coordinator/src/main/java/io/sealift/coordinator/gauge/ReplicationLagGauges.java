@@ -136,9 +136,19 @@ final class ReplicationLagGauges {
     // Report the newest version as missing even if it is not released yet, because the release
     // waits for this region.
     VersionId newest = Collections.max(wanted);
+    // A settled version is not among the wanted ones, but it also ends the gap.
+    Stream<VersionId> gap =
+        named
+            .newestFirst()
+            .dropWhile(version -> version.number() > newest.number())
+            .takeWhile(
+                version ->
+                    lacks.test(version.id())
+                        || !(named.isReleased(version) || wanted.contains(version.id())))
+            .map(Version::id)
+            .filter(Set.copyOf(wanted)::contains);
     Optional<MissingVersion> latest =
-        firstCreated(named, wanted.stream().sorted(Comparator.reverseOrder()).takeWhile(lacks))
-            .map(since -> new MissingVersion(region, "", newest, since));
+        firstCreated(named, gap).map(since -> new MissingVersion(region, "", newest, since));
     return Optional.of(new Backlog(region, oldest.get(), latest));
   }
 

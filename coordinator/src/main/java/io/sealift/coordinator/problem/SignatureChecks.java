@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.coordinator.rules.UnsettledVersions;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ImageVersions;
@@ -39,7 +40,7 @@ final class SignatureChecks {
    */
   private static Optional<ProblemFinding> refused(ImageVersions named) {
     List<Version> unsigned =
-        named
+        UnsettledVersions.of(named)
             .newestFirst()
             .filter(version -> version.has(Version.Status.UNSIGNED) && named.isFinished(version))
             .filter(version -> version.importer().map(Version.Importer::trusted).orElse(true))

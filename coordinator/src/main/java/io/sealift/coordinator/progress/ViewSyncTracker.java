@@ -59,7 +59,7 @@ public final class ViewSyncTracker {
   /** The view that a site should serve, or else the reason why it keeps its last view. */
   private record DesiredView(Optional<String> viewId, Optional<String> whyKept, Instant since) {}
 
-  private record Report(ViewApplied view, Instant at) {}
+  private record Report(ViewApplied view, Instant at, List<Integer> unsentPages) {}
 
   private record SyncWaiter(long number, Set<RegionId> regions, CompletableFuture<Void> answer) {}
 
@@ -82,11 +82,41 @@ public final class ViewSyncTracker {
       Map<AgentId, Report> known =
           reports.computeIfAbsent(report.region(), region -> new LinkedHashMap<>());
       known.remove(report.agentId());
-      known.put(report.agentId(), new Report(report, at));
+      known.put(report.agentId(), new Report(report, at, report.missingPages().orElse(List.of())));
       if (known.size() > AgentRegistry.MOST_OF_REGION) {
         known.remove(known.keySet().iterator().next());
       }
     }
+  }
+
+  /**
+   * Whether all running agents of the region report the pages that they lack. Those of release
+   * 0.1.0 do not.
+   */
+  public synchronized boolean reportsMissingPages(RegionId region, Instant now) {
+    Map<AgentId, Report> known = reports.getOrDefault(region, Map.of());
+    return agents.aliveIn(region, now).stream()
+        .map(agent -> known.get(agent.agentId()))
+        .allMatch(report -> report != null && report.view().missingPages().isPresent());
+  }
+
+  /**
+   * Returns the numbers of the pages that the region's agents lack. Each report counts only once.
+   */
+  public synchronized List<Integer> takeMissingPages(RegionId region) {
+    Map<AgentId, Report> known = reports.getOrDefault(region, new HashMap<>());
+    List<Integer> pages =
+        known.values().stream().flatMap(report -> report.unsentPages().stream()).toList();
+    known.replaceAll((agent, report) -> new Report(report.view(), report.at(), List.of()));
+    return pages;
+  }
+
+  /**
+   * Records the start of the first computation of the views. If it takes long, all sites count as
+   * behind.
+   */
+  public synchronized void startComputing(Instant now) {
+    computedAt = computedAt.or(() -> Optional.of(now));
   }
 
   public synchronized void setDesiredView(RegionId region, String viewId, Instant now) {

@@ -170,6 +170,7 @@ public final class CatalogJsonMapper {
                             share.since())),
             named
                 .newestFirst()
+                .takeWhile(any -> named.state().shares().hasSingleImages())
                 .flatMap(version -> named.images(version.id()))
                 .flatMap(image -> ofImage(named.state(), image)))
         .toList();

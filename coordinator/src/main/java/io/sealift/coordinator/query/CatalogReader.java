@@ -42,20 +42,31 @@ import java.util.stream.Stream;
 
 /**
  * Reads images, snapshots, keys and operations for a user. Objects of other accounts are not found,
- * except images that are shared with the user. Thread-safe if called within {@link
+ * except images that are shared with the user. Thread-safe if each state comes from {@link
  * ClusterStateReplica#read}.
  */
 public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   /** Returns the matching images that the account owns or that are shared with it. */
   public PageRequest.Slice<ImageJson> images(
-      ClusterState state,
+      StateReader reader,
       AccountId account,
       Optional<AccessScope> scope,
       ImageQuery query,
       Instant now) {
-    List<Image> all = query.select(state, account);
-    List<Image> wanted = scope.map(limit -> limit.select(account, all)).orElse(all);
-    return query.page().of(wanted, image -> json(state, account, image, now));
+    return query
+        .page()
+        .read(
+            reader,
+            state -> {
+              List<Image> all = query.select(state, account);
+              return scope.map(limit -> limit.select(account, all)).orElse(all);
+            },
+            (state, listed) ->
+                state
+                    .image(listed.imageId())
+                    .filter(image -> scope.map(limit -> limit.covers(account, image)).orElse(true))
+                    .flatMap(image -> image(state, account, image.imageId(), now)),
+            image -> 1);
   }
 
   public Optional<ImageJson> image(ClusterState state, AccountId account, ImageId id, Instant now) {
@@ -67,9 +78,14 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
 
   /** Returns the matching snapshots of the account, newest first. */
   public PageRequest.Slice<SnapshotJson> snapshots(
-      ClusterState state, AccountId account, SnapshotQuery query) {
-    List<Snapshot> wanted = query.select(state.snapshots(), account);
-    return query.page().of(wanted, snapshot -> json(state, snapshot));
+      StateReader reader, AccountId account, SnapshotQuery query) {
+    return query
+        .page()
+        .read(
+            reader,
+            state -> query.select(state.snapshots(), account),
+            (state, listed) -> snapshot(state, account, listed.snapshotId()),
+            snapshot -> 1);
   }
 
   public Optional<SnapshotJson> snapshot(ClusterState state, AccountId account, SnapshotId id) {

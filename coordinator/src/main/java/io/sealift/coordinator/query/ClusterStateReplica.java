@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * durable changes, and only whole transactions. Safe for use by many threads. Reads are serialized,
  * because some indexes are built lazily during a read.
  */
-public final class ClusterStateReplica {
+public final class ClusterStateReplica implements StateReader {
+  // The lock is fair, so that the journal's reader gets its turn between the reads of a long list.
+  private final ReentrantLock lock = new ReentrantLock(true);
   private final ClusterState state = new ClusterState();
 
   private volatile boolean isOutdated;
@@ -46,24 +49,31 @@ public final class ClusterStateReplica {
     return isOutdated ? Optional.of("was away for long, and reads the journal again") : incomplete;
   }
 
-  public synchronized void apply(String key, @Nullable Entity entity) {
-    state.apply(key, entity);
+  public void apply(String key, @Nullable Entity entity) {
+    visit(locked -> locked.apply(key, entity));
   }
 
-  /**
-   * Computes a result from the state. The function must be fast, and its result must not refer to
-   * the state.
-   */
-  public synchronized <T> T read(Function<ClusterState, T> question) {
-    return question.apply(state);
+  @Override
+  public <T> T read(Function<ClusterState, T> question) {
+    lock.lock();
+    try {
+      return question.apply(state);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
    * Passes the state to a visitor while holding the lock. The visitor must be fast, and must not
    * keep references to the state.
    */
-  public synchronized void visit(Consumer<ClusterState> visitor) {
-    visitor.accept(state);
+  public void visit(Consumer<ClusterState> visitor) {
+    lock.lock();
+    try {
+      visitor.accept(state);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Returns the cluster's current regions, sorted by name. */

@@ -65,13 +65,15 @@ public record ImageNameQuery(
         .toList();
   }
 
-  List<ImageNameId> select(ClusterState state, AccountId account) {
+  List<ImageNameId> select(
+      ClusterState state, AccountId account, Optional<ImageNameScopeFilter> scope) {
     List<ImageNameId> all = unfiltered(state, account);
-    if (name.isEmpty() && search.isEmpty()) {
+    if (name.isEmpty() && search.isEmpty() && scope.isEmpty()) {
       return all;
     }
     return all.stream()
         .filter(id -> name.isEmpty() || name.get().equals(id.name()))
+        .filter(id -> scope.isEmpty() || scope.get().shows(new ImageVersions(state, id, account)))
         .filter(
             id ->
                 search.isEmpty()

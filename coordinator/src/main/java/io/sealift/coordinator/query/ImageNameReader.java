@@ -11,7 +11,6 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -57,33 +56,28 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   private record RuleEvaluation(ReplicationPlanner copies, RetainedVersions kept) {}
 
   public PageRequest.Slice<NameJson> names(
-      ClusterState state,
+      StateReader reader,
       AccountId account,
       Optional<AccessScope> scope,
       ImageNameQuery query,
       Instant now) {
     Optional<ImageNameScopeFilter> scoped = scope.map(ImageNameScopeFilter::new);
-    List<ImageNameId> all = query.select(state, account);
     return query
         .page()
-        .of(
-            scoped
-                .map(
-                    limit ->
-                        all.stream()
-                            .filter(id -> limit.shows(new ImageVersions(state, id, account)))
-                            .toList())
-                .orElse(all),
-            id -> {
+        .read(
+            reader,
+            state -> query.select(state, account, scoped),
+            (state, id) -> {
               ImageVersions named = new ImageVersions(state, id, query.viewer(account, id));
-              NameJson whole =
-                  json(
-                      named,
-                      id.account().equals(named.viewer()) ? named.rule() : Optional.empty(),
-                      query.versions().orElse(Integer.MAX_VALUE),
-                      now);
-              return scoped.map(limit -> limit.part(whole)).orElse(whole);
-            });
+              Optional<ReplicationRule> rule =
+                  id.account().equals(named.viewer()) ? named.rule() : Optional.empty();
+              return Optional.of(json(named, rule, query.versions().orElse(Integer.MAX_VALUE), now))
+                  .filter(whole -> whole.versionCount() > 0)
+                  .map(whole -> scoped.map(limit -> limit.part(whole)).orElse(whole));
+            },
+            name ->
+                name.versionCount()
+                    + name.versions().stream().mapToInt(each -> each.regions().size()).sum());
   }
 
   /**
@@ -158,6 +152,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   private static Stream<Version> newestOfRegions(ImageVersions named, List<Version> newestFirst) {
     Map<RegionId, Version> found = new HashMap<>();
     newestFirst.stream()
+        .takeWhile(any -> found.size() < named.state().images().regions().size())
         .filter(named::isReleased)
         .forEach(
             version ->

@@ -38,11 +38,11 @@ public final class IncrementalRuleScanner<T> {
       ImageNameId id = last.map(all::higher).orElseGet(all::first);
       last = Optional.of(id);
       ImageVersions named = new ImageVersions(state, id);
-      RetainedVersions kept = RetainedVersions.of(named, named.rule().orElseThrow());
+      versions += state.unsettled().cost(id);
+      RetainedVersions kept = RetainedVersions.withoutSettled(named);
       check
           .apply(named, kept)
           .ifPresentOrElse(result -> results.put(id, result), () -> results.remove(id));
-      versions += 1 + (int) state.names().numbers(id).count();
     }
     return List.copyOf(results.values());
   }

@@ -44,7 +44,7 @@ public final class AwaitedRegions {
             .isPresent();
     if (isAdded
         && RegionStore.of(state, region).isEmpty()
-        && state.images().in(region).stream().noneMatch(Image::isFinished)) {
+        && state.images().unorderedIn(region).noneMatch(Image::isFinished)) {
       return Optional.of(region);
     }
     return RegionSettings.of(state, region).via().flatMap(hub -> unjoinedOnRouteTo(state, hub));

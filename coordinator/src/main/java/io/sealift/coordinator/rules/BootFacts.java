@@ -10,9 +10,9 @@ import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.BootFindings.Firmware;
 import io.sealift.protocol.api.Build;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The boot mode, architecture and platform of a version. Hypervisors make templates from them. */
@@ -28,11 +28,11 @@ record BootFacts(VersionId version, Traits traits) {
    * withdrawal. Always skips unsigned versions, which may come from a stolen access key.
    */
   static Optional<BootFacts> ofNewest(ImageVersions named) {
-    List<Version> known =
-        named.newestFirst().filter(version -> !version.has(Version.Status.UNSIGNED)).toList();
+    Supplier<Stream<Version>> known =
+        () -> named.newestFirst().filter(version -> !version.has(Version.Status.UNSIGNED));
     return ofFirstFinished(
-            named, known.stream().filter(version -> !version.has(Version.Status.WITHDRAWN)))
-        .or(() -> ofFirstFinished(named, known.stream()));
+            named, known.get().filter(version -> !version.has(Version.Status.WITHDRAWN)))
+        .or(() -> ofFirstFinished(named, known.get()));
   }
 
   private static Optional<BootFacts> ofFirstFinished(

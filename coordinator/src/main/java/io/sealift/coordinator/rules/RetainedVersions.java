@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,9 +29,13 @@ import java.util.stream.Stream;
  *
  * @param choices the retention result for each distinct {@code keep} count of the rule; an empty
  *     key means that all versions are kept
+ * @param isExamined false where {@link #withoutSettled} has left a version out
  */
 public record RetainedVersions(
-    ImageVersions named, ReplicationRule rule, Map<Optional<Integer>, RetentionSets> choices) {
+    ImageVersions named,
+    ReplicationRule rule,
+    Map<Optional<Integer>, RetentionSets> choices,
+    BiPredicate<VersionId, RegionId> isExamined) {
   /**
    * The retention result for all regions that keep the same number of versions.
    *
@@ -56,34 +61,85 @@ public record RetainedVersions(
    */
   public static RetainedVersions of(
       ImageVersions named, ReplicationRule rule, Predicate<Version> isReleased) {
+    return new RetainedVersions(
+        named,
+        rule,
+        choices(named, rule, named.newestFirst().toList(), isReleased),
+        (version, region) -> true);
+  }
+
+  /**
+   * Computes the retained versions under the name's own rule, but leaves out old versions in the
+   * regions where they need no copy and no deletion. So the cost does not grow with the name's
+   * history.
+   */
+  public static RetainedVersions withoutSettled(ImageVersions named) {
+    ReplicationRule rule = named.rule().orElseThrow();
+    UnsettledVersions unsettled = UnsettledVersions.of(named);
+    // Retention counts the newest versions, so they are needed even if they are settled.
+    int counted = rule.keepIn().values().stream().reduce(rule.keep().orElse(1), Math::max);
+    int oldest =
+        named
+            .newestFirst()
+            .filter(
+                version ->
+                    named.isReleased(version) && isUsable(named, version) && isTrusted(version))
+            .skip(counted - 1L)
+            .findFirst()
+            .map(Version::number)
+            .orElse(0);
+    List<Version> versions =
+        Stream.concat(
+                named.newestFirst().takeWhile(version -> version.number() >= oldest),
+                unsettled.newestFirst().filter(version -> version.number() < oldest))
+            .toList();
+    return new RetainedVersions(
+        named,
+        rule,
+        choices(named, rule, versions, named::isReleased),
+        (version, region) -> version.number() >= oldest || unsettled.contains(version, region));
+  }
+
+  private static boolean isUsable(ImageVersions named, Version version) {
+    return named.images(version.id()).anyMatch(named::isUsable);
+  }
+
+  private static boolean isTrusted(Version version) {
+    return version.importer().map(Version.Importer::trusted).orElse(true);
+  }
+
+  private static Map<Optional<Integer>, RetentionSets> choices(
+      ImageVersions named,
+      ReplicationRule rule,
+      List<Version> newestFirst,
+      Predicate<Version> isReleased) {
     Map<Optional<Integer>, RetentionSets> choices = new HashMap<>();
     Stream.concat(Stream.of(rule.keep()), rule.keepIn().values().stream().map(Optional::of))
         .distinct()
-        .forEach(keep -> choices.put(keep, choose(named, rule, keep, isReleased)));
-    return new RetainedVersions(named, rule, choices);
+        .forEach(keep -> choices.put(keep, choose(named, rule, keep, newestFirst, isReleased)));
+    return choices;
   }
 
   private static RetentionSets choose(
       ImageVersions named,
       ReplicationRule rule,
       Optional<Integer> keep,
+      List<Version> newestFirst,
       Predicate<Version> isReleased) {
-    int latest = named.newestFirst().filter(isReleased).findFirst().map(Version::number).orElse(0);
+    int latest = newestFirst.stream().filter(isReleased).findFirst().map(Version::number).orElse(0);
     int room = keep.orElse(Integer.MAX_VALUE);
     int roomForTrusted = room;
     Set<VersionId> spared = new LinkedHashSet<>();
     List<Version> copied = new ArrayList<>();
     Set<VersionId> expired = new LinkedHashSet<>();
-    for (Version version : named.newestFirst().toList()) {
+    for (Version version : newestFirst) {
       boolean counts = room > 0 && isReleased.test(version);
       boolean isSpared = roomForTrusted > room && !version.has(Status.WITHDRAWN);
       // Only versions with a usable image count towards the number to keep, so that an unreadable
       // version cannot expire a usable one.
-      if (roomForTrusted > 0
-          && isReleased.test(version)
-          && named.images(version.id()).anyMatch(named::isUsable)) {
+      if (roomForTrusted > 0 && isReleased.test(version) && isUsable(named, version)) {
         room = Math.max(0, room - 1);
-        roomForTrusted -= version.importer().map(Version.Importer::trusted).orElse(true) ? 1 : 0;
+        roomForTrusted -= isTrusted(version) ? 1 : 0;
       }
       if (!counts && keep.isPresent() && version.number() < latest && !version.pinned()) {
         (isSpared ? spared : expired).add(version.id());
@@ -122,7 +178,8 @@ public record RetainedVersions(
 
   /** Whether the replication rule requires a copy of this version in the region. */
   public boolean wants(VersionId version, RegionId region) {
-    return (rule.covers(region) || named.isRefilled(version, region))
+    return isExamined.test(version, region)
+        && (rule.covers(region) || named.isRefilled(version, region))
         && isKeptOnRoute(version, region);
   }
 

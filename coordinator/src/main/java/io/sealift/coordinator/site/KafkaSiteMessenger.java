@@ -42,7 +42,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
 
   /**
    * The pause after computing the sites' views, as a multiple of the time that this took. The pause
-   * is needed because the computation blocks the engine.
+   * lets a burst of changes share one update.
    */
   private static final int PAUSE_FACTOR = 4;
 

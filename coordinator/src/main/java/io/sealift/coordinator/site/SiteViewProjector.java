@@ -10,19 +10,22 @@ import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ReadSourceSelector;
+import io.sealift.coordinator.site.UnsignedViewPage.VisibleImage;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
-import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -39,7 +42,11 @@ import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.security.signature.Hashes;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,11 +56,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Computes a site's view from the journal. The view contains precomputed results, such as who may
- * read each image, so agents and hosts need none of the coordinator's logic. Confined to one
- * thread.
+ * Computes the entries of a site's view from the journal. The view contains precomputed results,
+ * such as who may read each image, so agents and hosts need none of the coordinator's logic.
+ * Confined to one thread.
+ *
+ * <p>If an image's entry reads a further kind of record, {@link ViewInvalidator} must know it.
  */
 final class SiteViewProjector {
   // Uses empty progress and agent data, so that an image's description depends only on the journal.
@@ -91,47 +101,78 @@ final class SiteViewProjector {
   }
 
   /**
-   * Computes a region's view. Returns empty if the site must keep its last view, as during a
-   * restore. Also empty until the site has first reported its key ring, because until then its
-   * store may have images that the journal does not know.
+   * Whether the region gets a view. False if the site must keep its last view, as during a restore.
+   * Also false until the site has first reported its key ring, because until then its store may
+   * have images that the journal does not know.
    */
-  Optional<UnsignedSiteView> of(ClusterState state, RegionId region) {
-    if (!state.regions().contains(region)
-        || whyKept(state, region).isPresent()
-        || KeyRingRecord.of(state, region).ringId().isEmpty()) {
-      return Optional.empty();
-    }
-    UnsignedSiteView view =
-        new UnsignedSiteView(
-            salt,
-            JournalRevision.history(state),
-            RegionSettings.of(state, region).maxOfflineSeconds());
+  static boolean hasView(ClusterState state, RegionId region) {
+    return state.regions().contains(region)
+        && whyKept(state, region).isEmpty()
+        && KeyRingRecord.of(state, region).ringId().isPresent();
+  }
+
+  /**
+   * Returns the number of the page for an object. The salt is a secret of all coordinators. Without
+   * it, an account could fill one page until it is too large to send, and so block all updates of
+   * the view.
+   */
+  int pageOf(String id) {
+    return Math.floorMod(
+        Hashes.sha256Hex((salt + id).getBytes(StandardCharsets.UTF_8)).hashCode(),
+        ViewMessage.PAGES);
+  }
+
+  /** Returns the region's access keys, keys and revocations, as pages without images, by number. */
+  Map<Integer, UnsignedViewPage> rights(ClusterState state, RegionId region) {
+    Map<Integer, UnsignedViewPage> pages = new HashMap<>();
+    Function<String, UnsignedViewPage> page =
+        id ->
+            pages.computeIfAbsent(
+                pageOf(id),
+                number ->
+                    new UnsignedViewPage(
+                        new ArrayList<>(), new ArrayList<>(), List.of(), new ArrayList<>()));
     for (Account account : state.all(Account.class, Account.KIND)) {
       account.accessKeys().stream()
           .filter(key -> key.readsIn(region))
           .flatMap(key -> hostKey(account.accountId(), key, region).stream())
-          .forEach(view::add);
+          .forEach(key -> page.apply(key.accessKeyId()).accessKeys().add(key));
     }
     state.references().keysIn(region).stream()
         .filter(key -> !key.isDestroyed())
         .map(key -> CatalogJsonMapper.key(state, key))
         .sorted(Comparator.comparing(KeyJson::keyId))
-        .forEach(view::add);
-    Map<ImageVersions, Optional<Latest>> latest = new HashMap<>();
-    state.images().in(region).stream()
-        .filter(Image::isFinished)
-        .forEach(image -> addImage(state, image, latest, view));
+        .forEach(key -> page.apply(key.keyId().value()).keys().add(key));
+    Stream<Revocations> ofNames =
+        Revocations.all(state).stream()
+            .filter(list -> list.name().isPresent() && !list.entries().isEmpty())
+            .filter(list -> listed(state, list.name().orElseThrow(), region).findAny().isPresent());
     // Include the list of revoked access keys even if it is empty, so that after a restore the site
     // can prove that none was revoked.
-    view.add(Revocations.of(state, Optional.empty()));
-    latest.keySet().stream()
-        .map(ImageVersions::id)
-        .distinct()
-        .map(name -> Revocations.of(state, Optional.of(name)))
-        .filter(list -> !list.entries().isEmpty())
-        .sorted(Comparator.comparing(Revocations::key))
-        .forEach(view::add);
-    return Optional.of(view);
+    Stream.concat(Stream.of(Revocations.of(state, Optional.empty())), ofNames)
+        .forEach(list -> page.apply(list.key()).revocations().add(list.text()));
+    return pages;
+  }
+
+  /** Returns the name's images that the region's view contains, the newest first. */
+  static Stream<Image> listed(ClusterState state, ImageNameId name, RegionId region) {
+    ImageVersions named = new ImageVersions(state, name);
+    return state
+        .names()
+        .numbers(name)
+        .flatMap(
+            number -> named.in(name.version(number), region).filter(Image::isFinished).stream());
+  }
+
+  /** Returns the values that the entry of any image in the region may depend on. */
+  static List<Object> commonInputs(ClusterState state, RegionId region) {
+    return List.of(
+        JournalRevision.journal(state),
+        UnusableReason.ofRegion(state, region),
+        UnreadableSnapshotsMarker.of(state, region).keys(),
+        state.references().keysIn(region).stream()
+            .filter(key -> !key.missingVersions().isEmpty())
+            .toList());
   }
 
   private Optional<HostAccessKey> hostKey(AccountId account, StoredAccessKey key, RegionId region) {
@@ -154,44 +195,40 @@ final class SiteViewProjector {
    * The image that a name without a version number, such as {@code web}, resolves to for one
    * account in a region.
    */
-  private record Latest(
+  record Latest(
       ImageId image,
       Optional<String> notice,
       List<Integer> releasedLater,
       VersionWithdrawalHistory history) {}
 
   /**
-   * Adds an image to the view, with entries for its owner and for the accounts that it is shared
-   * with. Those accounts are grouped into one entry if they see the same metadata.
+   * Returns a finished image's entries for its owner and for the accounts that it is shared with.
+   * Those accounts are grouped into one entry if they see the same metadata.
    */
-  private void addImage(
-      ClusterState state,
-      Image image,
-      Map<ImageVersions, Optional<Latest>> known,
-      UnsignedSiteView view) {
+  List<VisibleImage> entries(
+      ClusterState state, Image image, Function<AccountId, Optional<Latest>> latestFor) {
     ImageVersions named = new ImageVersions(state, image.version().nameId());
     if (!named.in(image.version(), image.region()).equals(Optional.of(image))) {
-      return;
+      return List.of();
     }
-    // Cache the latest version by name and account, because finding it may scan many versions.
     Function<AccountId, Optional<Latest>> asLatest =
-        reader ->
-            known
-                .computeIfAbsent(
-                    new ImageVersions(state, named.id(), reader),
-                    seen -> latest(seen, image.region()))
-                .filter(latest -> latest.image().equals(image.imageId()));
+        reader -> latestFor.apply(reader).filter(latest -> latest.image().equals(image.imageId()));
     AccountId owner = image.account();
-    view.add(seenBy(owner, named, image, asLatest.apply(owner)), List.of(owner));
+    List<VisibleImage> entries = new ArrayList<>();
+    entries.add(
+        new VisibleImage(seenBy(owner, named, image, asLatest.apply(owner)), List.of(owner)));
     state.shares().of(image).stream()
         .map(Share::account)
         .filter(reader -> !reader.equals(owner))
         .collect(Collectors.groupingBy(asLatest, LinkedHashMap::new, Collectors.toList()))
         .forEach(
-            (latest, readers) -> view.add(seenBy(readers.get(0), named, image, latest), readers));
+            (latest, readers) ->
+                entries.add(
+                    new VisibleImage(seenBy(readers.get(0), named, image, latest), readers)));
+    return entries;
   }
 
-  private static Optional<Latest> latest(ImageVersions named, RegionId region) {
+  static Optional<Latest> latest(ImageVersions named, RegionId region) {
     ImageReference name = new ImageReference(named, Optional.empty(), Optional.empty());
     return named
         .latestIn(region)

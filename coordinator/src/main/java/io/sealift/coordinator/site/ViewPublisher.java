@@ -2,43 +2,53 @@ package io.sealift.coordinator.site;
 
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.progress.ViewSyncTracker;
+import io.sealift.coordinator.query.StateReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.security.ticket.TextSigner;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes all views after each change, and sends each site the changed parts (pages) of its view.
+ * Computes the parts (pages) of the views that a change affects, and sends them to their sites.
  * Every coordinator computes them, to tell users which sites are behind. Only the owner of the
  * engine sends: a standby's state may be in the middle of a transaction.
  *
  * <p>Sending does not wait for Kafka's acknowledgement. If a message is lost, the site reports an
- * outdated view, and all pages are sent again. Confined to one thread.
+ * outdated view, and gets the view's head again. It then reports the pages that it lacks. The same
+ * happens after a restart or a takeover. Confined to one thread.
  */
 public final class ViewPublisher {
+  /**
+   * From this resend on, a site gets all pages, because an agent with a hanging disk cannot report
+   * the missing ones.
+   */
+  private static final int FIRST_WHOLE_RESEND = 5;
 
   /**
    * Gives read access to the engine's cluster state. Readers never see a half-applied transaction.
    */
-  public interface StateSource {
+  public interface StateSource extends StateReader {
     /** Returns a counter that grows with each journal change that may affect a site's view. */
     long changes();
 
     boolean isOwner();
-
-    <T> T read(Function<ClusterState, T> question);
   }
 
   /**
@@ -49,21 +59,53 @@ public final class ViewPublisher {
     boolean send(RegionId region, ViewMessage message);
   }
 
+  /** The ids of one site's view, and the state of its delivery. */
+  private static final class Site {
+    final Map<Integer, String> pageIds = new TreeMap<>();
+
+    /** The pages to send even if they are unchanged. */
+    final BitSet duePages = new BitSet();
+
+    String viewId = "";
+    boolean isHeadDue;
+
+    /**
+     * Whether a report of missing pages gets an answer. One for each resend limits a hostile site.
+     */
+    boolean mayAsk;
+
+    /** The start of the current wait for a running agent's confirmation. */
+    Optional<Instant> awaitedSince = Optional.empty();
+
+    int resends;
+
+    void resendHead() {
+      isHeadDue = true;
+      mayAsk = true;
+    }
+  }
+
   /**
-   * The backoff state for resending a view that a running agent has not confirmed: the start of the
-   * current wait, and the number of resends so far.
+   * The result of one read. After the last batch, all pages so far are those of {@code history}.
    */
-  private record Lag(Instant since, int resends) {}
+  private record Batch(
+      Map<Integer, UnsignedViewPage> pages,
+      boolean isLast,
+      JournalHistory history,
+      Optional<Long> maxOfflineSeconds) {}
 
   private final StateSource journal;
   private final SiteViewProjector projection;
   private final TextSigner signer;
   private final Sender sender;
   private final ViewSyncTracker known;
-  private final Map<RegionId, ViewHead> sent = new HashMap<>();
-  private final Map<RegionId, Lag> lags = new HashMap<>();
+  private final String signingKey;
+  private final Map<RegionId, Site> sites = new HashMap<>();
+  private final Map<RegionId, IncrementalView> views = new HashMap<>();
+  private final ViewInvalidator invalidator = new ViewInvalidator(views);
   private long changes = -1;
   private boolean wasOwner;
+  private boolean isUpdating;
 
   public ViewPublisher(
       StateSource journal,
@@ -74,6 +116,7 @@ public final class ViewPublisher {
     this.journal = journal;
     this.projection = new SiteViewProjector(policy, sealer);
     this.signer = sealer.signer();
+    this.signingKey = signer.verifier().encoded().get(0);
     this.sender = sender;
     this.known = known;
     known.enableWaiting();
@@ -87,65 +130,170 @@ public final class ViewPublisher {
     long asked = known.waiterSequence();
     long newest = journal.changes();
     boolean isOwner = journal.isOwner();
-    if (isOwner != wasOwner) {
-      sent.clear();
+    if (isFirstStep()) {
+      known.startComputing(now);
     }
-    boolean resends = forgetLagging(now);
-    if (resends || newest != changes || isOwner != wasOwner) {
-      Set<RegionId> regions = journal.read(state -> Set.copyOf(state.regions()));
-      // Read the state separately for each region, because each read blocks the engine.
-      regions.forEach(region -> update(region, isOwner, now));
-      sent.keySet().retainAll(regions);
-      lags.keySet().retainAll(regions);
+    if (isOwner) {
+      sites.forEach((region, site) -> planResend(region, site, now));
+    }
+    if (newest != changes
+        || isOwner != wasOwner
+        || isUpdating
+        || sites.values().stream().anyMatch(site -> site.isHeadDue)) {
+      updateAll(isOwner, now);
     }
     changes = newest;
     wasOwner = isOwner;
     known.completeWaiters(asked, now);
   }
 
-  private boolean forgetLagging(Instant now) {
-    boolean found = false;
-    for (RegionId region : List.copyOf(sent.keySet())) {
-      if (!known.isAwaited(region, now)) {
-        lags.remove(region);
-        continue;
-      }
-      Lag lag = lags.computeIfAbsent(region, any -> new Lag(now, 0));
-      if (Duration.between(lag.since(), now).abs().compareTo(Backoff.VIEW.after(lag.resends() + 1))
-          > 0) {
-        lags.put(region, new Lag(now, lag.resends() + 1));
-        sent.remove(region);
-        found = true;
-      }
-    }
-    return found;
+  private boolean isFirstStep() {
+    return changes < 0;
   }
 
-  private void update(RegionId region, boolean isOwner, Instant now) {
-    Optional<UnsignedSiteView> draft = journal.read(state -> projection.of(state, region));
-    if (draft.isEmpty()) {
-      known.keepLastView(
-          region, journal.read(state -> SiteViewProjector.whyKept(state, region)), now);
+  private void planResend(RegionId region, Site site, Instant now) {
+    if (!views.containsKey(region) || !known.isAwaited(region, now)) {
+      site.awaitedSince = Optional.empty();
+      site.resends = 0;
       return;
     }
-    ViewHead head = draft.get().head(signer);
-    known.setDesiredView(region, head.id(), now);
-    if (isOwner && journal.isOwner()) {
-      send(region, draft.get(), head);
+    Instant since = site.awaitedSince.orElse(now);
+    site.awaitedSince = Optional.of(since);
+    if (Duration.between(since, now).abs().compareTo(Backoff.VIEW.after(site.resends + 1)) > 0) {
+      site.awaitedSince = Optional.of(now);
+      site.resends++;
+      site.resendHead();
+      if (site.resends >= FIRST_WHOLE_RESEND || !known.reportsMissingPages(region, now)) {
+        site.duePages.set(0, ViewMessage.PAGES);
+      }
+    }
+    List<Integer> missing = site.mayAsk ? known.takeMissingPages(region) : List.of();
+    if (!missing.isEmpty()) {
+      missing.forEach(site.duePages::set);
+      site.isHeadDue = true;
+      site.mayAsk = false;
     }
   }
 
-  private void send(RegionId region, UnsignedSiteView draft, ViewHead head) {
-    @Nullable ViewHead before = sent.put(region, head);
-    if (before != null && before.id().equals(head.id())) {
-      return;
+  private void updateAll(boolean isOwner, Instant now) {
+    if (isUpdating) {
+      // The last update has thrown, and may have lost pages that no longer count as stale.
+      views.clear();
     }
-    for (Map.Entry<Integer, String> page : head.pages().entrySet()) {
-      boolean isKnown = before != null && page.getValue().equals(before.pages().get(page.getKey()));
-      if (!isKnown && !sender.send(region, draft.page(page.getKey(), page.getValue(), signer))) {
+    isUpdating = true;
+    Map<RegionId, Optional<String>> kept = journal.read(this::followRegions);
+    sites.forEach(
+        (region, site) -> {
+          if (isOwner && !wasOwner) {
+            site.resendHead();
+          }
+          @Nullable IncrementalView view = views.get(region);
+          if (kept.containsKey(region)) {
+            known.keepLastView(region, kept.get(region), now);
+            // The next head is sent in any case, because the journal may then have another history.
+            site.viewId = "";
+          } else if (view == null || !view.isCurrent() || site.isHeadDue) {
+            update(region, site, isOwner, now);
+          } else {
+            known.setDesiredView(region, site.viewId, now);
+          }
+          site.isHeadDue = false;
+          site.duePages.clear();
+        });
+    isUpdating = false;
+  }
+
+  /** Finds the stale parts of all views. Returns the regions that get no view, with the reasons. */
+  private Map<RegionId, Optional<String>> followRegions(ClusterState state) {
+    if (isFirstStep()) {
+      state.observe(invalidator::changed);
+    }
+    Map<RegionId, Optional<String>> kept = new HashMap<>();
+    for (RegionId region : state.regions()) {
+      sites.computeIfAbsent(region, any -> new Site());
+      if (!SiteViewProjector.hasView(state, region)) {
+        kept.put(region, SiteViewProjector.whyKept(state, region));
+      }
+    }
+    sites.keySet().retainAll(state.regions());
+    views.keySet().removeIf(region -> kept.containsKey(region) || !sites.containsKey(region));
+    invalidator.invalidate(state);
+    return kept;
+  }
+
+  private Optional<Batch> nextBatch(ClusterState state, RegionId region) {
+    if (!SiteViewProjector.hasView(state, region)) {
+      return Optional.empty();
+    }
+    invalidator.invalidate(state);
+    IncrementalView view =
+        views.computeIfAbsent(region, any -> new IncrementalView(projection, state, region));
+    Map<Integer, UnsignedViewPage> pages = view.nextBatch(state);
+    return Optional.of(
+        new Batch(
+            pages,
+            view.isCurrent(),
+            JournalRevision.history(state),
+            RegionSettings.of(state, region).maxOfflineSeconds()));
+  }
+
+  /**
+   * Computes a site's stale pages. Hashes, signs and sends them between the reads, while the engine
+   * runs.
+   */
+  private void update(RegionId region, Site site, boolean isOwner, Instant now) {
+    Optional.ofNullable(views.get(region))
+        .ifPresent(view -> site.duePages.stream().forEach(view::invalidatePage));
+    boolean sends = isOwner;
+    while (!Thread.currentThread().isInterrupted()) {
+      Optional<Batch> batch = journal.read(state -> nextBatch(state, region));
+      if (batch.isEmpty()) {
+        views.remove(region);
+        known.keepLastView(
+            region, journal.read(state -> SiteViewProjector.whyKept(state, region)), now);
+        return;
+      }
+      sends &= journal.isOwner();
+      for (Map.Entry<Integer, UnsignedViewPage> page : batch.get().pages().entrySet()) {
+        Optional<String> id = recordPage(site, page.getKey(), page.getValue());
+        // The pages of the first step are not new: an earlier owner has probably sent them.
+        if (sends && id.isPresent() && !isFirstStep()) {
+          sends = sender.send(region, page.getValue().signed(page.getKey(), id.get(), signer));
+        }
+      }
+      if (batch.get().isLast()) {
+        String before = site.viewId;
+        site.viewId = UnsignedViewPage.idOf(site.pageIds, batch.get().maxOfflineSeconds());
+        known.setDesiredView(region, site.viewId, now);
+        if (sends && (site.isHeadDue || !site.viewId.equals(before))) {
+          boolean unused = sender.send(region, head(site, batch.get()));
+        }
         return;
       }
     }
-    boolean unused = sender.send(region, head);
+  }
+
+  /**
+   * Records a page's content hash, and returns it if the page must be sent. The hash includes the
+   * signing key, so that all pages are signed again after a key change.
+   */
+  private Optional<String> recordPage(Site site, int number, UnsignedViewPage page) {
+    if (page.equals(UnsignedViewPage.EMPTY)) {
+      site.pageIds.remove(number);
+      return Optional.empty();
+    }
+    String id = UnsignedViewPage.idOf(signingKey, page);
+    boolean isChanged = !id.equals(site.pageIds.put(number, id));
+    return isChanged || site.duePages.get(number) ? Optional.of(id) : Optional.empty();
+  }
+
+  private ViewHead head(Site site, Batch last) {
+    JournalPosition end = last.history().end();
+    return new ViewHead(
+        new SignedJournalPosition(end, signer.sign(SignedJournalPosition.PURPOSE, end.text())),
+        last.history().earlier(),
+        site.viewId,
+        new TreeMap<>(site.pageIds),
+        last.maxOfflineSeconds());
   }
 }

@@ -3,8 +3,8 @@
  *
  * <p>A view is a read replica of the part of the journal that concerns one region. It is split into
  * pages with content hashes as ids, and a head that lists them, like a Merkle tree of one level.
- * Only changed pages are sent. Agents report the id of their view, and a lasting difference makes
- * the coordinator send all pages again, as in anti-entropy.
+ * Only changed pages are computed and sent. Agents report the id of their view, and a lasting
+ * difference makes the coordinator send the pages that they lack, as in anti-entropy.
  */
 @NullMarked
 package io.sealift.coordinator.site;

@@ -15,6 +15,7 @@ import io.sealift.coordinator.query.ImageNameQuery;
 import io.sealift.coordinator.query.ImageNameReader;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.PageRequest;
+import io.sealift.coordinator.query.TestStateReader;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
@@ -88,7 +89,11 @@ class ComingVersionTest {
         new ImageNameQuery(
             empty(), empty(), empty(), empty(), empty(), new PageRequest(empty(), empty()));
 
-    NameJson named = reader.names(cluster.state, ACME, empty(), all, cluster.now).shown().get(0);
+    NameJson named =
+        reader
+            .names(new TestStateReader(cluster.state), ACME, empty(), all, cluster.now)
+            .shown()
+            .get(0);
 
     assertThat(named.versions().get(0).regions())
         .flatMap(

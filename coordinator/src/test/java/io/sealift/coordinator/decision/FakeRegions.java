@@ -88,6 +88,7 @@ final class FakeRegions {
   private EngineDecider decider;
   Consumer<ReportMessage> reports = this::report;
   int drawn;
+  Runnable afterBatch = () -> {};
   IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
 
   FakeRegions() {
@@ -124,6 +125,7 @@ final class FakeRegions {
   private void decided(BatchChanges changes) {
     decider.advance(changes, now.plus(clockError));
     last = changes;
+    afterBatch.run();
     events.addAll(changes.events());
     changes.records().forEach((key, entity) -> journal.add(Map.entry(key, entity)));
     var tickets =

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** What the hold of a linked disk prevents, and how it ends. */
 class HoldsTest {
   private static final String HELD = "pve1:/vm1";
-  private final TestName web = new TestName();
+  private final TestName web = new TestName().checked();
   private final FakeRegions cluster = web.cluster;
   private final Image first = web.imported();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** A lost version comes back as the same version, by its rule or from its file. */
 final class LostVersionTest {
-  private final TestName web = new TestName();
+  private final TestName web = new TestName().checked();
   private final FakeRegions cluster = web.cluster;
 
   private ImportRequest file(String build, Optional<Integer> version) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** How a rule copies and releases versions. */
 class ReplicationTest {
-  private final TestName web = new TestName();
+  private final TestName web = new TestName().checked();
   private final FakeRegions cluster = web.cluster;
 
   @BeforeEach

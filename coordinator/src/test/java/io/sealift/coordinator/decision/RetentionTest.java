@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which versions a rule deletes, and when. */
 class RetentionTest {
-  private final TestName web = new TestName();
+  private final TestName web = new TestName().checked();
   private final FakeRegions cluster = web.cluster;
 
   @BeforeEach

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class SignedVersionsTest {
   private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
 
-  private final TestName web = new TestName();
+  private final TestName web = new TestName().checked();
   private final FakeRegions cluster = web.cluster;
   private final TestPublisher publisher = new TestPublisher();
   private final TestPublisher thief = new TestPublisher();

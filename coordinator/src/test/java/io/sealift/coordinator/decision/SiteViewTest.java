@@ -13,6 +13,8 @@ import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ViewSyncTracker;
+import io.sealift.coordinator.query.TestStateReader;
+import io.sealift.coordinator.site.IncrementalStateCheck;
 import io.sealift.coordinator.site.ViewPublisher;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
@@ -23,7 +25,6 @@ import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.KeyRingId;
@@ -44,10 +45,8 @@ import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +55,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -66,35 +64,17 @@ class SiteViewTest {
 
   private final TestName web = new TestName();
   private final FakeRegions cluster = web.cluster;
-  private final SecretSealer sealer =
-      SecretSealer.of(Path.of("key"), List.of(Base64.getEncoder().encodeToString(new byte[32])));
+  private final SecretSealer sealer = IncrementalStateCheck.SEALER;
   private final LiveAgents agents = new LiveAgents();
   private final ViewSyncTracker known = agents.views();
   private final Map<String, ViewMessage> topic = new HashMap<>();
   private final List<ViewMessage> sent = new ArrayList<>();
-  private final ViewPublisher publisher;
-  private boolean isOwner = true;
-  private long offset;
+  private final TestStateReader journal = new TestStateReader(cluster.state);
+  private final ViewPublisher publisher =
+      new ViewPublisher(journal, cluster.policy.catalog(), sealer, this::send, known);
 
-  SiteViewTest() throws IOException {
-    ViewPublisher.StateSource journal =
-        new ViewPublisher.StateSource() {
-          @Override
-          public long changes() {
-            return offset;
-          }
-
-          @Override
-          public boolean isOwner() {
-            return isOwner;
-          }
-
-          @Override
-          public <T> T read(Function<ClusterState, T> question) {
-            return question.apply(cluster.state);
-          }
-        };
-    publisher = new ViewPublisher(journal, cluster.policy.catalog(), sealer, this::send, known);
+  SiteViewTest() {
+    step();
     put(
         KeyRingRecord.of(cluster.state, SOUTH)
             .withRingId(Optional.of(new KeyRingId(KeyRingId.PREFIX + "1"))));
@@ -116,7 +96,7 @@ class SiteViewTest {
 
   /** Returns what a step sends after a change. */
   private List<ViewMessage> publish() {
-    offset++;
+    journal.changes++;
     return step();
   }
 
@@ -173,6 +153,7 @@ class SiteViewTest {
             "key",
             Optional.of(head().id()),
             List.of(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty()),
         cluster.now);
@@ -363,15 +344,15 @@ class SiteViewTest {
     web.share(web.image(1, SOUTH), true);
     assertThat(publish()).hasSize(2);
 
-    isOwner = false;
+    journal.isOwner = false;
     web.share(web.image(1, SOUTH), false);
     assertThat(publish()).isEmpty();
-    isOwner = true;
-    assertThat(step()).hasSizeGreaterThan(3);
+    journal.isOwner = true;
+    assertThat(step()).singleElement().isInstanceOf(ViewHead.class);
   }
 
   @Test
-  void aSiteThatKeepsAnotherViewGetsAllPagesAgainAndAgainLater() {
+  void aSiteThatReportsNoMissingPagesGetsAllPagesAgainAndAgainLater() {
     int whole = publish().size();
     List<Integer> resentAfter = new ArrayList<>();
     for (int second = 0; second < 40; second++) {
@@ -393,7 +374,7 @@ class SiteViewTest {
     agentApplies();
     assertThat(behind()).isEmpty();
     web.share(web.image(1, SOUTH), true);
-    offset++;
+    journal.changes++;
     assertThat(known.isAwaited(SOUTH, cluster.now)).isFalse();
 
     step();

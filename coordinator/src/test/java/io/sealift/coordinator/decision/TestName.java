@@ -17,6 +17,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.site.IncrementalStateCheck;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
@@ -74,6 +75,19 @@ final class TestName {
       cluster.state.apply(account.key(), account);
     }
     work();
+  }
+
+  /** Also checks the views and the unsettled versions after each batch. */
+  TestName checked() {
+    IncrementalStateCheck check = new IncrementalStateCheck(cluster.state);
+    cluster.afterBatch =
+        () -> {
+          // The check reads everything, which is too slow in the few tests with a large state.
+          if (cluster.state.size() < 400) {
+            check.run();
+          }
+        };
+    return this;
   }
 
   /** Lets the engine and the agents do all that they can do now. */

@@ -161,7 +161,12 @@ class PageCostTest {
         new ImageQuery(
             empty(), empty(), empty(), empty(), empty(), empty(), empty(), empty(), PAGE);
 
-    assertThat(cheap(() -> catalog.images(state, ALICE, Optional.empty(), query, NOON), MANY))
+    assertThat(
+            cheap(
+                () ->
+                    catalog.images(
+                        new TestStateReader(state), ALICE, Optional.empty(), query, NOON),
+                MANY))
         .extracting(image -> image.imageId().value())
         .containsExactly("m-19996", "m-19997", "m-19994");
   }
@@ -170,7 +175,7 @@ class PageCostTest {
   void aPageOfSnapshotsCostsNoMoreAmongMany() {
     SnapshotQuery query = new SnapshotQuery(empty(), empty(), empty(), PAGE);
 
-    assertThat(cheap(() -> catalog.snapshots(state, ALICE, query), MANY))
+    assertThat(cheap(() -> catalog.snapshots(new TestStateReader(state), ALICE, query), MANY))
         .extracting(snapshot -> snapshot.snapshotId().value())
         .containsExactly("s-19996", "s-19997", "s-19994");
   }

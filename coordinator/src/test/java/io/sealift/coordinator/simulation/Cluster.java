@@ -6,6 +6,7 @@ import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.engine.MemoryJournal;
+import io.sealift.coordinator.site.IncrementalStateCheck;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -148,6 +149,14 @@ final class Cluster {
 
   /** By a record of the user's own. */
   record FromKafka(AccountId account, CopyRequest request) implements Input {}
+
+  /**
+   * Checks the views and the unsettled versions after each batch. This is slow, so few seeds do it.
+   */
+  void checkIncrementalState() {
+    IncrementalStateCheck check = new IncrementalStateCheck(model.view);
+    observer = observer.andThen(records -> check.run());
+  }
 
   /** Runs with faults, then repairs everything and runs until all work is done. */
   void run() {

@@ -21,6 +21,9 @@ class RepairSimulationTest {
     for (long seed = first; seed < first + PER_TEST; seed++) {
       Cluster cluster = new Cluster(seed);
       BitRot rot = new BitRot(cluster);
+      if (seed == first) {
+        cluster.checkIncrementalState();
+      }
       CopySimulationTest.run(cluster, seed, rot::run);
       repairs += rot.repairs();
     }

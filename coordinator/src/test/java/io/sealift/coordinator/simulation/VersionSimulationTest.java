@@ -60,6 +60,9 @@ class VersionSimulationTest {
     Supplier<List<String>> work =
         seed % 2 == 0 ? cluster.model::unfinished : new Disaster(cluster)::unfinished;
     VersionUsers unused = new VersionUsers(cluster);
+    if (seed % 17 == 0) {
+      cluster.checkIncrementalState();
+    }
     CopySimulationTest.run(
         cluster,
         seed,

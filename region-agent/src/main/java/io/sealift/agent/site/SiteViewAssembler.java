@@ -5,6 +5,7 @@ import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -56,10 +57,25 @@ final class SiteViewAssembler {
    * the current view is newer. Returns the newest complete view.
    */
   Optional<SiteView> assemble() {
-    waiting
-        .filter(head -> view.filter(own -> head.isOlderThan(own.head())).isEmpty())
-        .ifPresent(this::apply);
+    applicableHead().ifPresent(this::apply);
     return view;
+  }
+
+  private Optional<ViewHead> applicableHead() {
+    return waiting.filter(head -> view.filter(own -> head.isOlderThan(own.head())).isEmpty());
+  }
+
+  /**
+   * Returns the numbers of the pages that the last received head still needs, in ascending order.
+   */
+  List<Integer> missingPages() {
+    return applicableHead().stream()
+        .flatMap(head -> head.pages().entrySet().stream())
+        .filter(page -> known(page.getKey(), page.getValue()).isEmpty())
+        .map(Map.Entry::getKey)
+        .filter(number -> number >= 0 && number < ViewMessage.PAGES)
+        .sorted()
+        .toList();
   }
 
   private void apply(ViewHead head) {

@@ -4,6 +4,8 @@ import io.sealift.net.kafka.RecordHandler;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.ViewMessage.ViewHead;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -53,21 +55,31 @@ final class SiteViewListener implements RecordHandler {
     // Apply a view only after reading the topic to its end, because earlier records may describe a
     // stale view that compaction has not removed yet.
     if (isCaughtUp) {
-      apply();
+      apply(ViewHead.KEY.equals(record.key()));
     }
   }
 
   @Override
   public synchronized void caughtUp() {
     isCaughtUp = true;
-    apply();
+    apply(true);
     access.caughtUp();
   }
 
-  private void apply() {
+  /**
+   * Returns the pages that the coordinator must send again. Empty until the topic is read to its
+   * end.
+   */
+  synchronized List<Integer> missingPages() {
+    return isCaughtUp ? assembler.missingPages() : List.of();
+  }
+
+  private void apply(boolean isAfterHead) {
     Optional<SiteView> view = assembler.assemble();
     if (!view.equals(access.view())) {
       view.ifPresent(access::serve);
+      report.run();
+    } else if (isAfterHead && !missingPages().isEmpty()) {
       report.run();
     }
     access.refuseAll(assembler.newer());

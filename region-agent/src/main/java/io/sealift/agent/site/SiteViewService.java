@@ -255,7 +255,8 @@ public final class SiteViewService implements AutoCloseable {
         access
             .view()
             .filter(view -> hasFailed && !saved.equals(Optional.of(view)))
-            .map(view -> view.head().id()));
+            .map(view -> view.head().id()),
+        Optional.of(listener.missingPages()));
   }
 
   private synchronized void warnOnce(String event, Exception problem) {

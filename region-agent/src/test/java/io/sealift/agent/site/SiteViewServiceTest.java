@@ -42,6 +42,17 @@ class SiteViewServiceTest extends WithHostService {
   }
 
   @Test
+  void aHeadWithoutItsPagesMakesTheAgentReportThem() {
+    apply(1, KEYS);
+
+    TestViews.send(service.listener(answer -> {}), TestViews.head(2, maxOffline, KEYS, IMAGES));
+
+    await().until(() -> lastReport().missingPages().equals(Optional.of(List.of(IMAGES.number()))));
+    apply(2, KEYS, IMAGES);
+    assertThat(lastReport().missingPages()).contains(List.of());
+  }
+
+  @Test
   void aRestartedAgentServesWithoutADirectiveUnderItsOldKey() throws Exception {
     apply(1, KEYS, IMAGES);
     NewDiskKey wanted = new NewDiskKey(new UUID(0, 1), ACME, "web", "service");

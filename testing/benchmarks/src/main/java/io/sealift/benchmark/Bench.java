@@ -62,7 +62,7 @@ public final class Bench implements Callable<Integer> {
       JsonReport.write(options.json, machine, groups);
     }
     boolean met = groups.stream().allMatch(ResultGroup::isMet);
-    out.println(met ? "every requirement that was measured is met" : "a requirement is missed");
+    out.println(ResultGroup.summary(groups));
     out.flush();
     return met ? 0 : 1;
   }

@@ -53,7 +53,7 @@ final class BenchOptions {
       paramLabel = "N",
       description =
           "Number of images for --only scale. The agents and the waiting copies grow with it."
-              + " Default: 1000000, or 2000 with --quick.")
+              + " Default: 1000000, or 2000 with --quick. Goals are checked from 100000.")
   int images;
 
   @Option(

@@ -85,9 +85,7 @@ public record ImageNamesResource(ImageNameReader names) {
     ImageNameQuery query = call.query(ImageNameQuery.class);
     call.requireListAccess(query.allAccounts());
     PageRequest.Slice<NameJson> found =
-        call.read(
-            state ->
-                names.names(state, call.account(), call.identity().scope(), query, call.now()));
+        names.names(call::read, call.account(), call.identity().scope(), query, call.now());
     List<NameJson> shown =
         found.shown().stream()
             .map(

@@ -58,8 +58,7 @@ public record ImagesResource(CatalogReader catalog) {
     ImageQuery query = call.query(ImageQuery.class);
     Instant now = call.now();
     PageRequest.Slice<ImageJson> images =
-        call.read(
-            state -> catalog.images(state, call.account(), call.identity().scope(), query, now));
+        catalog.images(call::read, call.account(), call.identity().scope(), query, now);
     return Response.ok(new ImagesJson(images.shown(), images.total()));
   }
 

@@ -33,8 +33,7 @@ public record SnapshotsResource(CatalogReader catalog) {
   /** Returns the account's snapshots. The newest is first. */
   private Response listSnapshots(RestCall call) {
     SnapshotQuery query = call.query(SnapshotQuery.class);
-    PageRequest.Slice<SnapshotJson> found =
-        call.read(state -> catalog.snapshots(state, call.account(), query));
+    PageRequest.Slice<SnapshotJson> found = catalog.snapshots(call::read, call.account(), query);
     return Response.ok(new SnapshotsJson(found.shown(), found.total()));
   }
 

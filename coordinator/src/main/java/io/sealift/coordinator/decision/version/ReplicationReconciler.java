@@ -14,6 +14,7 @@ import io.sealift.coordinator.rules.ReplicationPlanner.ReplicaStatus;
 import io.sealift.coordinator.rules.ReplicationPlanner.Running;
 import io.sealift.coordinator.rules.ReplicationRetryPolicy;
 import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.rules.UnsettledVersions;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopySourceOverride;
@@ -74,9 +75,9 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     while (moves) {
       moves = releases.advance(copies);
     }
-    RetainedVersions kept = RetainedVersions.of(named, rule);
+    RetainedVersions kept = RetainedVersions.withoutSettled(named);
     List<Image> running =
-        named
+        UnsettledVersions.of(named)
             .newestFirst()
             .flatMap(version -> named.images(version.id()))
             .filter(image -> image.isBeingCreated() && image.source().isPresent())
@@ -256,7 +257,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     boolean isHeld = UnconfirmedImageName.isHeld(state(), named.id());
     List<Duration> pauses = new ArrayList<>();
     List<Image> due = new ArrayList<>();
-    for (Version version : named.newestFirst().toList()) {
+    for (Version version : UnsettledVersions.of(named).newestFirst().toList()) {
       Map<RegionId, Instant> expiredAt = new HashMap<>();
       for (Image image :
           named.images(version.id()).filter(each -> !isHeld && kept.isExpired(each)).toList()) {

@@ -24,6 +24,12 @@ public final class ReplicationWorkQueue {
 
   private static final int AT_ONCE = 100;
 
+  /**
+   * Limits a batch of names with long histories, as after a takeover, so that commands need not
+   * wait.
+   */
+  private static final int VERSIONS_AT_ONCE = 1_000;
+
   private final Set<ImageNameId> changed = new LinkedHashSet<>();
   private final Map<ImageNameId, TimestampedId<ImageNameId>> waiting = new HashMap<>();
   private final NavigableSet<TimestampedId<ImageNameId>> byTime = new TreeSet<>();
@@ -60,11 +66,12 @@ public final class ReplicationWorkQueue {
     changed.addAll(state.names().takeChanged());
     List<ImageNameId> next =
         Stream.concat(
-                changed.stream().limit(AT_ONCE),
-                byTime.stream()
-                    .takeWhile(visit -> !visit.at().isAfter(time))
-                    .map(TimestampedId::id)
-                    .limit(AT_ONCE))
+                batch(state, changed.stream()),
+                batch(
+                    state,
+                    byTime.stream()
+                        .takeWhile(visit -> !visit.at().isAfter(time))
+                        .map(TimestampedId::id)))
             .distinct()
             .toList();
     for (ImageNameId nameId : next) {
@@ -73,5 +80,15 @@ public final class ReplicationWorkQueue {
       scheduleAt(nameId, Optional.of(time.plus(ReplicationReconciler.PAUSE)));
     }
     return next;
+  }
+
+  private static Stream<ImageNameId> batch(ClusterState state, Stream<ImageNameId> due) {
+    List<ImageNameId> first = due.limit(AT_ONCE).toList();
+    int count = 0;
+    int versions = 0;
+    while (count < first.size() && versions < VERSIONS_AT_ONCE) {
+      versions += state.unsettled().cost(first.get(count++));
+    }
+    return first.stream().limit(count);
   }
 }

@@ -6,6 +6,7 @@ import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.ReleasableVersions;
 import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.rules.UnsettledVersions;
 import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Restore;
@@ -70,12 +71,12 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
       return true;
     }
     List<Version> open =
-        named
+        UnsettledVersions.of(named)
             .newestFirst()
             .filter(version -> version.has(Status.WAITING) || version.has(Status.CANDIDATE))
             .toList();
     int ready =
-        named
+        UnsettledVersions.of(named)
             .newestFirst()
             .filter(version -> version.has(Status.READY))
             .findFirst()
@@ -90,7 +91,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    * that have since been signed.
    */
   void followSignatures() {
-    for (Version version : named.newestFirst().toList()) {
+    for (Version version : UnsettledVersions.of(named).newestFirst().toList()) {
       if (version.status().isOpen() && named.lacksSignature(version)) {
         ledger().changeStatus(version, Status.UNSIGNED);
       } else if (version.has(Status.UNSIGNED) && !named.lacksSignature(version)) {

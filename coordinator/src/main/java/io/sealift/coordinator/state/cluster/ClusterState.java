@@ -24,9 +24,12 @@ import io.sealift.coordinator.state.index.StateCounts;
 import io.sealift.coordinator.state.index.StorageUsageIndex;
 import io.sealift.coordinator.state.index.TargetQueue;
 import io.sealift.coordinator.state.index.TaskIndex;
+import io.sealift.coordinator.state.index.UnsettledVersionIndex;
 import io.sealift.coordinator.state.index.VaultProtectionIndex;
 import io.sealift.coordinator.state.index.VerificationQueue;
 import io.sealift.model.SnapshotId;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +40,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterState extends EntityLookup {
   private final Indexes indexes = Indexes.of(this);
+  private BiConsumer<String, Optional<Entity>> observer = (key, before) -> {};
 
   /** Replaces the entity with this key; null removes it. */
   public void apply(String key, @Nullable Entity entity) {
     @Nullable Entity before = put(key, entity);
     indexes.changed(key, before, entity);
+    observer.accept(key, Optional.ofNullable(before));
+  }
+
+  /**
+   * Sets the one observer, which gets the key and the previous entity after each {@link #apply}. It
+   * must be fast, and must not throw.
+   */
+  public void observe(BiConsumer<String, Optional<Entity>> next) {
+    observer = next;
   }
 
   /** Returns the images that have this snapshot as a disk. */
@@ -127,6 +140,10 @@ public final class ClusterState extends EntityLookup {
 
   public ImageNameIndex names() {
     return indexes.names();
+  }
+
+  public UnsettledVersionIndex unsettled() {
+    return indexes.unsettled();
   }
 
   public JobIndex jobs() {

@@ -70,13 +70,23 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   public Stream<Image> images(VersionId version) {
-    return state.names().images(version).stream()
-        .flatMap(image -> state.image(image).stream())
-        .filter(image -> state.images().relation(viewer, image).isPresent());
+    boolean maySeeAny =
+        viewer.equals(version.nameId().account())
+            || state.shares().hasSingleImages()
+            || state.shares().covering(version).anyMatch(share -> share.account().equals(viewer));
+    return maySeeAny
+        ? state.names().images(version).stream().filter(this::isVisible)
+        : Stream.empty();
+  }
+
+  private boolean isVisible(Image image) {
+    return state.images().relation(viewer, image).isPresent();
   }
 
   public Optional<Image> in(VersionId version, RegionId region) {
-    return images(version).filter(image -> image.region().equals(region)).max(MOST_USEFUL);
+    return state.names().images(version).stream()
+        .filter(image -> image.region().equals(region) && isVisible(image))
+        .max(MOST_USEFUL);
   }
 
   /** Returns the creation time of the version's first image. The version must exist. */

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +117,7 @@ public final class ImageIndex {
       reshelve(usingSnapshot(snapshot.snapshotId()));
     } else if (isWithdrawn(before) != isWithdrawn(after)) {
       VersionId id = ((Version) Objects.requireNonNullElse(after, before)).id();
-      reshelve(nameIndex.images(id));
+      reshelve(nameIndex.images(id).stream().map(Image::imageId).toList());
     }
     if (before instanceof Image image) {
       remove(image, ExtendedImageAttributes.of(state, image.imageId()));
@@ -166,7 +167,7 @@ public final class ImageIndex {
    * list changes, the key's images can change their status. An unknown key (null) counts as
    * enabled.
    */
-  private static List<Object> effect(@Nullable RegionKey key) {
+  static List<Object> effect(@Nullable RegionKey key) {
     return key == null
         ? List.of(KeyState.ENABLED, List.of(), false)
         : List.of(key.description().state(), key.missingVersions(), key.isDestroyed());
@@ -264,11 +265,14 @@ public final class ImageIndex {
 
   /** Returns all images of a region, ordered by id. */
   public List<Image> in(RegionId region) {
+    return unorderedIn(region).sorted(Comparator.comparing(Image::imageId)).toList();
+  }
+
+  /** Returns all images of a region, without the cost of sorting them. */
+  public Stream<Image> unorderedIn(RegionId region) {
     return shelvesIn(region).entrySet().stream()
         .filter(shelf -> shelf.getKey().relation() == Relation.OWN)
-        .flatMap(shelf -> shelf.getValue().stream())
-        .sorted(Comparator.comparing(Image::imageId))
-        .toList();
+        .flatMap(shelf -> shelf.getValue().stream());
   }
 
   private Map<BucketKey, ChunkedSortedSet<Image>> shelvesIn(RegionId region) {

@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImageNameIndex {
 
-  private final Map<VersionId, Set<ImageId>> images = new HashMap<>();
+  private final Map<VersionId, List<Image>> images = new HashMap<>();
   private final Map<ImageNameId, Set<Integer>> numbers = new HashMap<>();
   private final Map<AccountId, ChunkedSortedSet<ImageNameId>> names = new HashMap<>();
   private final NavigableSet<ImageNameId> withRules = new TreeSet<>();
@@ -43,8 +44,11 @@ public final class ImageNameIndex {
     if (before instanceof Image image && !stays) {
       remove(image);
     }
-    if (after instanceof Image image && !stays) {
-      add(image);
+    if (after instanceof Image image) {
+      put(image);
+      if (!stays) {
+        add(image);
+      }
     }
     @Nullable Entity entity = after == null ? before : after;
     if (entity instanceof ImageNameRecord named) {
@@ -62,9 +66,22 @@ public final class ImageNameIndex {
     }
   }
 
+  private void put(Image image) {
+    List<Image> all = othersOfVersion(image);
+    all.add(image);
+    all.sort(Comparator.comparing(Image::imageId));
+    images.put(image.version(), List.copyOf(all));
+  }
+
+  private List<Image> othersOfVersion(Image image) {
+    List<Image> others = new ArrayList<>(images(image.version()));
+    others.removeIf(other -> other.imageId().equals(image.imageId()));
+    return others;
+  }
+
   private void add(Image image) {
     ImageNameId nameId = image.version().nameId();
-    SetMultimaps.add(images, image.version(), image.imageId());
+
     SetMultimaps.add(numbers, nameId, image.version().number());
     names
         .computeIfAbsent(
@@ -75,8 +92,8 @@ public final class ImageNameIndex {
 
   private void remove(Image image) {
     ImageNameId nameId = image.version().nameId();
-    SetMultimaps.removeAdded(images, image.version(), image.imageId());
-    if (images.get(image.version()) == null) {
+    images.put(image.version(), List.copyOf(othersOfVersion(image)));
+    if (images.remove(image.version(), List.of())) {
       SetMultimaps.removeAdded(numbers, nameId, image.version().number());
     }
     if (numbers.get(nameId) == null) {
@@ -92,8 +109,13 @@ public final class ImageNameIndex {
   }
 
   /** Returns a version's images, ordered by id. */
-  public Set<ImageId> images(VersionId version) {
-    return SetMultimaps.of(images, version);
+  public List<Image> images(VersionId version) {
+    return images.getOrDefault(version, List.of());
+  }
+
+  /** Counts the name's versions that have at least one image. */
+  public int versionCount(ImageNameId nameId) {
+    return SetMultimaps.of(numbers, nameId).size();
   }
 
   /** Returns the name's version numbers that have at least one image, highest first. */
@@ -137,6 +159,7 @@ public final class ImageNameIndex {
         .number()
         .map(Stream::of)
         .orElseGet(() -> numbers(subject.nameId().get()))
-        .flatMap(each -> images(subject.nameId().get().version(each)).stream());
+        .flatMap(each -> images(subject.nameId().get().version(each)).stream())
+        .map(Image::imageId);
   }
 }

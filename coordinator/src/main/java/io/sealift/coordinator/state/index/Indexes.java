@@ -29,6 +29,7 @@ public record Indexes(
     SnapshotSimilarityIndex contents,
     VaultProtectionIndex protection,
     ImageNameIndex names,
+    UnsettledVersionIndex unsettled,
     JobIndex jobs,
     StateCounts counts) {
 
@@ -62,6 +63,7 @@ public record Indexes(
         new SnapshotSimilarityIndex(state),
         new VaultProtectionIndex(state, images),
         names,
+        new UnsettledVersionIndex(state, names),
         new JobIndex(),
         new StateCounts());
   }
@@ -93,6 +95,7 @@ public record Indexes(
     contents.changed(before, after);
     protection.changed(before, after);
     names.changed(before, after);
+    unsettled.changed(before, after);
     jobs.changed(before, after);
     counts.changed(before, after);
   }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShareIndex {
   private final Map<Subject, List<Share>> shares = new HashMap<>();
+  private int ofSingleImages;
 
   ShareIndex() {}
 
@@ -33,12 +34,22 @@ public final class ShareIndex {
   void changed(@Nullable Share before, @Nullable Share after) {
     if (before != null) {
       SetMultimaps.remove(shares, before.subject(), before);
+      ofSingleImages -= before.subject().imageId().isPresent() ? 1 : 0;
     }
     if (after != null) {
       List<Share> group = shares.computeIfAbsent(after.subject(), any -> new ArrayList<>());
       group.add(after);
       group.sort(Comparator.comparing(Share::account));
+      ofSingleImages += after.subject().imageId().isPresent() ? 1 : 0;
     }
+  }
+
+  /**
+   * Whether any share names a single image. If none does, all copies of a version have the same
+   * shares.
+   */
+  public boolean hasSingleImages() {
+    return ofSingleImages > 0;
   }
 
   /**

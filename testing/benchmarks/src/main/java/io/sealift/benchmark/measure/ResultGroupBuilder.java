@@ -10,6 +10,7 @@ import java.util.function.ToDoubleFunction;
 public final class ResultGroupBuilder {
   private final List<Outcome> outcomes;
   private final List<Requirement> requirements = new ArrayList<>();
+  private final List<Requirement> inapplicable = new ArrayList<>();
 
   public ResultGroupBuilder(List<Outcome> outcomes) {
     this.outcomes = new ArrayList<>(outcomes);
@@ -108,15 +109,22 @@ public final class ResultGroupBuilder {
     requirements.add(requirement);
   }
 
-  /** Returns these results, but without their goals unless the goals apply to this run. */
+  /**
+   * Returns these results, with their goals marked as not checked unless they apply to this run.
+   */
   public ResultGroupBuilder judgedIf(boolean goalsApply) {
-    return goalsApply ? this : new ResultGroupBuilder(outcomes);
+    if (goalsApply) {
+      return this;
+    }
+    ResultGroupBuilder unjudged = new ResultGroupBuilder(outcomes);
+    unjudged.inapplicable.addAll(requirements);
+    return unjudged;
   }
 
   /** Reports the group, unless it has no cases. */
   public void report(String title, Consumer<ResultGroup> done) {
     if (!outcomes.isEmpty()) {
-      done.accept(new ResultGroup(title, outcomes, requirements));
+      done.accept(new ResultGroup(title, outcomes, requirements, inapplicable));
     }
   }
 

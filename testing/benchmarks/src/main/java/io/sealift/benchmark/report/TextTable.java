@@ -33,6 +33,9 @@ public final class TextTable {
               compared(judgement),
               judgement.met() ? "met" : "MISSED"));
     }
+    for (Requirement goal : group.inapplicable()) {
+      text.append(line("%-34s not checked: its goal is for another size or place", goal.product()));
+    }
     return text.toString();
   }
 

@@ -30,6 +30,9 @@ class ResultGroupBuilderTest {
 
     assertThat(group.outcomes()).isEqualTo(reported(ratios).outcomes());
     assertThat(group.judgements()).isEmpty();
+    assertThat(ResultGroup.summary(List.of(group))).isEqualTo("no goal was checked");
+    assertThat(ResultGroup.summary(List.of(group, reported(ratios))))
+        .isEqualTo("goals: 0 met, 1 missed, 1 not checked");
   }
 
   private static ResultGroup reported(ResultGroupBuilder results) {

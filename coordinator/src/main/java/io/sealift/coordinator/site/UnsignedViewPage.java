@@ -1,0 +1,62 @@
+package io.sealift.coordinator.site;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.message.SignedRevocations;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
+import io.sealift.protocol.view.ViewMessage.ViewPage;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.TextSigner;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One hash bucket of a region's view. It is signed only when it is sent. An empty list of
+ * revocations is omitted from the JSON, so that the content hash stays the same as in release
+ * 0.1.0.
+ */
+record UnsignedViewPage(
+    List<HostAccessKey> accessKeys,
+    List<KeyJson> keys,
+    List<VisibleImage> images,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> revocations) {
+  static final UnsignedViewPage EMPTY =
+      new UnsignedViewPage(List.of(), List.of(), List.of(), List.of());
+  private static final int ID_DIGITS = 32;
+
+  /** An image as these accounts see it. */
+  record VisibleImage(SiteImage image, List<AccountId> readers) {}
+
+  /** Returns the content hash of a page, or of a whole view. */
+  static String idOf(Object... content) {
+    return Hashes.sha256Hex(StrictJson.bytes(content)).substring(0, ID_DIGITS);
+  }
+
+  UnsignedViewPage with(List<VisibleImage> others) {
+    return new UnsignedViewPage(accessKeys, keys, others, revocations);
+  }
+
+  /**
+   * Signs the images and revocations. {@code id} is the content hash that the view's head lists.
+   */
+  ViewPage signed(int number, String id, TextSigner signer) {
+    List<SignedRevocations> lists =
+        revocations.stream()
+            .map(text -> new SignedRevocations(text, signer.sign(SignedRevocations.PURPOSE, text)))
+            .toList();
+    return new ViewPage(
+        number,
+        id,
+        accessKeys,
+        keys,
+        images.stream()
+            .map(seen -> new ImageWithReaders(seen.readers(), SignedImage.of(seen.image(), signer)))
+            .toList(),
+        lists.isEmpty() ? Optional.empty() : Optional.of(lists));
+  }
+}

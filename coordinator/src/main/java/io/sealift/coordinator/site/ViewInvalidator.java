@@ -1,0 +1,164 @@
+package io.sealift.coordinator.site;
+
+import io.sealift.coordinator.state.AcceptedRequest;
+import io.sealift.coordinator.state.AgentTask;
+import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.ExtendedImageAttributes;
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.RegionTraffic;
+import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.SealedSegment;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetHistory;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.security.publisher.PublisherKey;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the changes of the cluster state, and marks the parts of views that depend on them as
+ * stale. Any record without a rule here invalidates all access keys, keys and revocations, so that
+ * they need no list of dependencies. Use it only under the state's lock.
+ */
+final class ViewInvalidator {
+  /** Frequent records that are in no view. This list only saves work. */
+  private static final List<String> IGNORED =
+      List.of(
+          SealedSegment.KIND,
+          AgentTask.KIND,
+          CopyJob.KIND,
+          TargetHistory.KIND,
+          AcceptedRequest.KIND,
+          CommandOutcome.KIND,
+          RegionTraffic.KIND,
+          FollowingHost.KIND,
+          PendingSnapshotDeletion.KIND,
+          Scrub.KIND,
+          JournalRevision.KEY,
+          ClockReading.KEY);
+
+  private final Map<RegionId, IncrementalView> views;
+
+  /** The changed records as they were at the last {@link #invalidate}, by key. */
+  private final Map<String, Optional<Entity>> earlier = new LinkedHashMap<>();
+
+  private final Set<ImageNameId> names = new HashSet<>();
+
+  /** Creates an invalidator for the views that the caller keeps in this map. */
+  ViewInvalidator(Map<RegionId, IncrementalView> views) {
+    this.views = views;
+  }
+
+  /** Notes a change, as the observer of the {@link ClusterState}. */
+  void changed(String key, Optional<Entity> before) {
+    if (IGNORED.stream().noneMatch(key::startsWith)) {
+      earlier.putIfAbsent(key, before);
+    }
+  }
+
+  /** Applies the changes since the last call to the views. */
+  void invalidate(ClusterState state) {
+    earlier.forEach(
+        (key, entity) -> {
+          Optional<Entity> before = entity.map(ViewInvalidator::withoutProgress);
+          Optional<Entity> after = state.find(key).map(ViewInvalidator::withoutProgress);
+          if (!before.equals(after)) {
+            boolean hasOtherTrust = !trust(before).equals(trust(after));
+            Stream.concat(before.stream(), after.stream())
+                .forEach(each -> invalidateFor(state, each, hasOtherTrust));
+          }
+        });
+    earlier.clear();
+    names.forEach(name -> views.values().forEach(view -> view.checkLatest(state, name)));
+    names.clear();
+  }
+
+  private static Entity withoutProgress(Entity entity) {
+    return entity instanceof Version version
+        ? version.withCopies(List.of()).withExpiredAt(Map.of())
+        : entity;
+  }
+
+  private static List<PublisherKey> trust(Optional<Entity> entity) {
+    return entity.orElse(null) instanceof ImageNameRecord name
+        ? name.rule().map(ReplicationRule::trust).orElse(List.of())
+        : List.of();
+  }
+
+  private void invalidateFor(ClusterState state, Entity entity, boolean hasOtherTrust) {
+    if (entity instanceof Image image) {
+      invalidateImage(image);
+      // A region lists only its best image of a version, with the ids of those that it replaces.
+      state.names().images(image.version()).stream()
+          .filter(other -> other.region().equals(image.region()))
+          .forEach(this::invalidateImage);
+    } else if (entity instanceof Version version) {
+      state.names().images(version.id()).forEach(this::invalidateImage);
+    } else if (entity instanceof ImageNameRecord name) {
+      names.add(name.id());
+      if (hasOtherTrust) {
+        invalidateAll(state, Share.Subject.of(name.id()));
+      }
+    } else if (entity instanceof Share share) {
+      invalidateAll(state, share.subject());
+    } else if (entity instanceof ExtendedImageAttributes attributes) {
+      state.image(attributes.imageId()).ifPresent(this::invalidateImage);
+    } else if (entity instanceof Hold hold) {
+      state.image(hold.imageId()).ifPresent(this::invalidateImage);
+    } else if (entity instanceof Snapshot disk) {
+      state.imagesOf(disk.snapshotId()).forEach(this::invalidateImage);
+    } else if (entity instanceof Repair repair) {
+      state.imagesOf(repair.snapshotId()).forEach(this::invalidateImage);
+    } else if (entity instanceof TargetCopy target) {
+      state
+          .references()
+          .repairBy(target.jobId())
+          .ifPresent(repair -> invalidateFor(state, repair, false));
+    } else {
+      views.values().forEach(IncrementalView::invalidateRights);
+      if (entity instanceof RegionKey key) {
+        views.values().forEach(view -> view.invalidateKey(key.description().keyId()));
+      } else if (entity instanceof KeyAlias alias) {
+        views.values().forEach(view -> view.invalidateKey(alias.keyId()));
+      }
+    }
+  }
+
+  private void invalidateAll(ClusterState state, Share.Subject subject) {
+    state
+        .names()
+        .coveredBy(subject)
+        .forEach(id -> state.image(id).ifPresent(this::invalidateImage));
+  }
+
+  private void invalidateImage(Image image) {
+    names.add(image.version().nameId());
+    @Nullable IncrementalView view = views.get(image.region());
+    if (view != null && image.isFinished()) {
+      view.invalidateImage(image.imageId());
+    }
+  }
+}

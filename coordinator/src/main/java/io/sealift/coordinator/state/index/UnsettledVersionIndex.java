@@ -1,0 +1,127 @@
+package io.sealift.coordinator.state.index;
+
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.EntityLookup;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.KeyRingCondition;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the versions for which a replication rule may have work, with the regions concerned. All
+ * other versions are <em>settled</em>. The engine and the periodic checks skip them, so their cost
+ * does not grow with a name's history. A version is examined again at the first read after a
+ * change.
+ */
+public final class UnsettledVersionIndex {
+  private record Cached(NavigableMap<Integer, Set<RegionId>> unsettled, Set<Integer> changed) {}
+
+  private final EntityLookup state;
+  private final ImageNameIndex names;
+  private final Map<ImageNameId, Cached> cache = new HashMap<>();
+
+  UnsettledVersionIndex(EntityLookup state, ImageNameIndex names) {
+    this.state = state;
+    this.names = names;
+  }
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    if (cache.isEmpty()) {
+      return;
+    }
+    if (!effectOnAll(before).equals(effectOnAll(after))) {
+      cache.clear();
+    }
+    invalidate(before, after);
+    invalidate(after, before);
+  }
+
+  /** Returns the part of an entity that decides which regions exist, or which images are usable. */
+  private Object effectOnAll(@Nullable Entity entity) {
+    if (entity instanceof RegionKey key
+        && !ImageIndex.effect(key).equals(ImageIndex.effect(null))) {
+      return ImageIndex.effect(key);
+    }
+    boolean matters =
+        entity instanceof Region
+            || entity instanceof Restore
+            || (entity instanceof RegionStore store && store.missing().isPresent())
+            || (entity instanceof KeyRingRecord ring
+                && ring.condition() == KeyRingCondition.MISSING)
+            || (entity instanceof Snapshot disk && UnusableReason.lacksKey(state, disk));
+    return matters ? Optional.ofNullable(entity) : Optional.empty();
+  }
+
+  private void invalidate(@Nullable Entity entity, @Nullable Entity other) {
+    if (entity instanceof Version version) {
+      invalidate(version.id());
+    } else if (entity instanceof Image image) {
+      invalidate(image.version());
+      // A lost import makes the rule copy later versions to that region, too.
+      if (Stream.concat(Stream.of(image), names.images(image.version()).stream())
+          .anyMatch(each -> each.status() == ImageStatus.LOST)) {
+        cache.remove(image.version().nameId());
+      }
+    } else if (entity instanceof ImageNameRecord name
+        && !(other instanceof ImageNameRecord same && same.rule().equals(name.rule()))) {
+      cache.remove(name.id());
+    }
+  }
+
+  private void invalidate(VersionId version) {
+    Optional.ofNullable(cache.get(version.nameId()))
+        .ifPresent(known -> known.changed().add(version.number()));
+  }
+
+  /**
+   * Returns a copy of the name's unsettled version numbers with their regions, the highest first.
+   *
+   * @param examine returns the regions in which a version is unsettled. It must be the same
+   *     function in all calls
+   */
+  public NavigableMap<Integer, Set<RegionId>> of(
+      ImageNameId name, IntFunction<Set<RegionId>> examine) {
+    Cached known =
+        cache.computeIfAbsent(
+            name,
+            id ->
+                new Cached(
+                    new TreeMap<>(Comparator.reverseOrder()),
+                    new TreeSet<>(names.numbers(id).toList())));
+    known.changed().forEach(number -> known.unsettled().put(number, examine.apply(number)));
+    known.changed().clear();
+    known.unsettled().values().removeIf(Set::isEmpty);
+    return new TreeMap<>(known.unsettled());
+  }
+
+  /** Estimates the cost of checking the name's rule now, as a number of versions; at least 1. */
+  public int cost(ImageNameId name) {
+    @Nullable Cached known = cache.get(name);
+    return 1
+        + (known == null
+            ? names.versionCount(name)
+            : known.unsettled().size() + known.changed().size());
+  }
+}
