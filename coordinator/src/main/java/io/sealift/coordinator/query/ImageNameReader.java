@@ -10,7 +10,6 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -52,38 +51,29 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   private record RuleEvaluation(ReplicationPlanner copies, RetainedVersions kept) {}
 
   public PageRequest.Slice<NameJson> names(
-      ClusterState state,
+      StateReader reader,
       AccountId account,
       Optional<AccessScope> scope,
       ImageNameQuery query,
       Instant now) {
     Optional<ImageNameScopeFilter> scoped = scope.map(ImageNameScopeFilter::new);
-    List<ImageNameId> all = query.select(state, account);
     return query
         .page()
-        .of(
-            scoped
-                .map(
-                    limit ->
-                        all.stream()
-                            .filter(id -> limit.shows(new ImageVersions(state, id, account)))
-                            .toList())
-                .orElse(all),
-            id -> {
+        .read(
+            reader,
+            state -> query.select(state, account, scoped),
+            (state, id) -> {
               ImageVersions named = new ImageVersions(state, id, query.viewer(account, id));
               Optional<ReplicationRule> rule =
                   id.account().equals(named.viewer()) ? named.rule() : Optional.empty();
-              NameJson whole =
-                  query.version().isPresent()
-                      ? describe(
-                          named,
-                          rule,
-                          ShownVersions.only(named, query.version().get()),
-                          List.of(),
-                          now)
-                      : json(named, rule, query.versions().orElse(Integer.MAX_VALUE), now);
-              return scoped.map(limit -> limit.part(whole)).orElse(whole);
-            });
+              NameJson described = query.version().isPresent() ? describe(named, rule, ShownVersions.only(named, query.version().get()), List.of(), now) : json(named, rule, query.versions().orElse(Integer.MAX_VALUE), now);
+return Optional.of(described)
+                  .filter(whole -> whole.versionCount() > 0)
+                  .map(whole -> scoped.map(limit -> limit.part(whole)).orElse(whole));
+            },
+            name ->
+                name.versionCount()
+                    + name.versions().stream().mapToInt(each -> each.regions().size()).sum());
   }
 
   /**

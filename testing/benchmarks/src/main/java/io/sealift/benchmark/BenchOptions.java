@@ -54,7 +54,7 @@ private static final String FLEET = "fleet";
       paramLabel = "N",
       description =
           "Number of images for --only scale. The agents and the waiting copies grow with it."
-              + " Default: 1000000, or 2000 with --quick.")
+              + " Default: 1000000, or 2000 with --quick. Goals are checked from 100000.")
   int images;
 
   @Option(
