@@ -1,5 +1,6 @@
 package io.sealift.cli.context;
 
+import io.sealift.protocol.api.SiteContact;
 import io.sealift.cli.command.backup.BackupTable;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.CommandOutput;
@@ -76,10 +77,8 @@ final class StatusScreen {
 
   void regions(List<RegionJson> regions) {
     List<RegionId> silent = names(regions, region -> region.agents() == 0);
-    row(
-        "Regions   %d of %d online".formatted(regions.size() - silent.size(), regions.size()),
-        "; no contact with ",
-        silent);
+    List<RegionId> reconnecting = names(regions, region -> region.contact().filter(it -> it.is(SiteContact.RECONNECTING)).isPresent());
+row("Regions   %d of %d online".formatted(regions.size() - silent.size(), regions.size()) + (reconnecting.isEmpty() ? "" : ", %d reconnecting".formatted(reconnecting.size())), "; no contact with ", silent.stream().filter(region -> !reconnecting.contains(region)).toList());
     regions.stream()
         .filter(
             region ->

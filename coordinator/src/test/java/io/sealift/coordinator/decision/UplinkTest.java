@@ -1,5 +1,6 @@
 package io.sealift.coordinator.decision;
 
+import io.sealift.protocol.api.LinkJson;
 import static io.sealift.coordinator.decision.FakeRegions.ACME;
 import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
@@ -140,7 +141,7 @@ class UplinkTest {
             web.versions.rule().orElseThrow(),
             cluster.policy.catalog(),
             any -> true,
-            (source, target) -> false,
+            (source, target) -> LinkJson.LinkState.OPEN,
             cluster.now);
 
     assertThat(copies.releaseBlocker(TestName.WEB.version(1), SOUTH).orElseThrow().reason())

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import java.util.Set;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.BackupApi;
@@ -29,6 +30,6 @@ public final class BackupProblems {
     CapacityChecks checks = new CapacityChecks(maxHeap);
     checks.measure(named, Instant.EPOCH);
     checks.check(named.state(), List.of(), backup, found);
-    return RootCauseAnalysis.fold(found, CallerIdentity.NOBODY);
+    return RootCauseAnalysis.fold(found, Set.of(), CallerIdentity.NOBODY);
   }
 }
