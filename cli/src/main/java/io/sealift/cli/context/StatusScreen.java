@@ -1,6 +1,5 @@
 package io.sealift.cli.context;
 
-import io.sealift.protocol.api.SiteContact;
 import io.sealift.cli.command.backup.BackupTable;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.CommandOutput;
@@ -15,6 +14,7 @@ import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.ProgramJson;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.message.StoreStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,8 +77,15 @@ final class StatusScreen {
 
   void regions(List<RegionJson> regions) {
     List<RegionId> silent = names(regions, region -> region.agents() == 0);
-    List<RegionId> reconnecting = names(regions, region -> region.contact().filter(it -> it.is(SiteContact.RECONNECTING)).isPresent());
-row("Regions   %d of %d online".formatted(regions.size() - silent.size(), regions.size()) + (reconnecting.isEmpty() ? "" : ", %d reconnecting".formatted(reconnecting.size())), "; no contact with ", silent.stream().filter(region -> !reconnecting.contains(region)).toList());
+    List<RegionId> reconnecting =
+        names(
+            regions,
+            region -> region.contact().filter(it -> it.is(SiteContact.RECONNECTING)).isPresent());
+    row(
+        "Regions   %d of %d online".formatted(regions.size() - silent.size(), regions.size())
+            + (reconnecting.isEmpty() ? "" : ", %d reconnecting".formatted(reconnecting.size())),
+        "; no contact with ",
+        silent.stream().filter(region -> !reconnecting.contains(region)).toList());
     regions.stream()
         .filter(
             region ->

@@ -47,7 +47,8 @@ public final class BackupRotation {
    * @param isReceiving whether it has a part of a backup
    * @param isReady whether it is online, and accepts the head office's backups
    */
-  public record Branch(RegionId id, Optional<HeldBackup> held, boolean isReceiving, boolean isReady) {
+  public record Branch(
+      RegionId id, Optional<HeldBackup> held, boolean isReceiving, boolean isReady) {
     boolean holds(SealedBackup.Label backup) {
       return held.filter(own -> own.state().equals(backup.state())).isPresent();
     }

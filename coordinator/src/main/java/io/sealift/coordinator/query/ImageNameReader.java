@@ -38,7 +38,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -66,8 +65,16 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
               ImageVersions named = new ImageVersions(state, id, query.viewer(account, id));
               Optional<ReplicationRule> rule =
                   id.account().equals(named.viewer()) ? named.rule() : Optional.empty();
-              NameJson described = query.version().isPresent() ? describe(named, rule, ShownVersions.only(named, query.version().get()), List.of(), now) : json(named, rule, query.versions().orElse(Integer.MAX_VALUE), now);
-return Optional.of(described)
+              NameJson described =
+                  query.version().isPresent()
+                      ? describe(
+                          named,
+                          rule,
+                          ShownVersions.only(named, query.version().get()),
+                          List.of(),
+                          now)
+                      : json(named, rule, query.versions().orElse(Integer.MAX_VALUE), now);
+              return Optional.of(described)
                   .filter(whole -> whole.versionCount() > 0)
                   .map(whole -> scoped.map(limit -> limit.part(whole)).orElse(whole));
             },

@@ -44,7 +44,8 @@ final class ShownVersions {
   private static Stream<Version> newestOfRegions(ImageVersions named, List<Version> newestFirst) {
     Map<RegionId, Version> found = new HashMap<>();
     newestFirst.stream()
-        .takeWhile(any -> found.size() < named.state().images().regions().size()).filter(named::isReleased)
+        .takeWhile(any -> found.size() < named.state().images().regions().size())
+        .filter(named::isReleased)
         .forEach(
             version ->
                 named

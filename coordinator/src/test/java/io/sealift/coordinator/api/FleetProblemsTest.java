@@ -154,7 +154,11 @@ final class FleetProblemsTest extends ProblemsFixture {
     for (RegionId site : sites.subList(1, 6)) {
       api.cluster.put(
           new RegionSettings(
-              site, Optional.of(WEST), new BandwidthCalendar(empty(), List.of(), "UTC"), empty(), empty()));
+              site,
+              Optional.of(WEST),
+              new BandwidthCalendar(empty(), List.of(), "UTC"),
+              empty(),
+              empty()));
     }
     silent.addAll(sites.subList(0, 6));
 

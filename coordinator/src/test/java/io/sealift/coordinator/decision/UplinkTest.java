@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.protocol.api.LinkJson;
 import static io.sealift.coordinator.decision.FakeRegions.ACME;
 import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
@@ -18,6 +17,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.security.ticket.TransferTicket;

@@ -117,7 +117,11 @@ class PeerPublisherTest {
     start(30);
     put(
         new RegionSettings(
-            shop(1), Optional.of(shop(2)), BandwidthCalendar.UNLIMITED, Optional.empty(), Optional.empty()));
+            shop(1),
+            Optional.of(shop(2)),
+            BandwidthCalendar.UNLIMITED,
+            Optional.empty(),
+            Optional.empty()));
     agents.recordRegistration(agent(shop(1)).withReadsPeers(Optional.empty()), now);
     step(true);
 

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import java.util.Set;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.BackupApi;
@@ -8,6 +7,7 @@ import io.sealift.protocol.api.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Opens the checks of backups to the tests of other packages. */
 public final class BackupProblems {

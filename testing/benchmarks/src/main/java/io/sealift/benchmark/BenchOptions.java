@@ -20,7 +20,7 @@ final class BenchOptions {
   static final String NBD = "nbd";
   static final String BOOT = "boot";
   private static final String SCALE = "scale";
-private static final String FLEET = "fleet";
+  private static final String FLEET = "fleet";
   private static final String LARGE_VERSION = "large-version";
 
   private static final long MIB = 1L << 20;
@@ -107,7 +107,7 @@ private static final String FLEET = "fleet";
               + " and AES-GCM without AVX), large-version (one version with 8 GiB of data, or with"
               + " --size, in --dir), nbd (reads from image serve), boot (a boot beside a running"
               + " copy), scale (a large cluster), fleet (30 sites behind NAT, as root, and a"
-+ " simulated year). Default: all but large-version, scale and fleet.")
+              + " simulated year). Default: all but large-version, scale and fleet.")
   List<String> only = List.of();
 
   /** Whether to measure a part that a quick run does only on request. */
@@ -120,8 +120,10 @@ private static final String FLEET = "fleet";
     return only.contains(SCALE);
   }
 
-/** A fleet takes a quarter of an hour, so it is measured only on request. */
-boolean wantsFleet() { return only.contains(FLEET); }
+  /** A fleet takes a quarter of an hour, so it is measured only on request. */
+  boolean wantsFleet() {
+    return only.contains(FLEET);
+  }
 
   /** A large version needs much space, so it is measured only on request. */
   boolean wantsLargeVersion() {

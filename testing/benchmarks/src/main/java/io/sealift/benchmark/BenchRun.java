@@ -77,8 +77,10 @@ final class BenchRun {
     if (options.wantsScale()) {
       new ScaleBenchmark(options.clusterSize(), progress).measure(disk, this::add);
     }
-    if (options.wantsFleet()) { new FleetBenchmark(progress, this::add).measure(fastest); }
-return groups;
+    if (options.wantsFleet()) {
+      new FleetBenchmark(progress, this::add).measure(fastest);
+    }
+    return groups;
   }
 
   private void measureDebian(Path parent, boolean inMemory)

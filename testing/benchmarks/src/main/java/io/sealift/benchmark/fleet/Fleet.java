@@ -1,42 +1,43 @@
 package io.sealift.benchmark.fleet;
 
-import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.runtime.file.Directories;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import io.sealift.protocol.api.RegionApi;
-import java.util.concurrent.ConcurrentSkipListMap;
-import io.sealift.client.ApiClient;
-import io.sealift.protocol.message.StrictJson;
-import java.util.Optional;
-import java.time.Duration;
-import io.sealift.client.ClusterFinder;
-import java.nio.file.Files;
+import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE;
+import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE_ADDRESS;
+
 import io.sealift.agent.RegionAgent;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import java.nio.file.Path;
-import java.util.concurrent.Future;
-import io.sealift.runtime.telemetry.RoleMetricsRegistry;
-import java.util.Map;
-import io.sealift.runtime.config.ConfigValues;
-import java.io.StringWriter;
-import java.io.PrintWriter;
 import io.sealift.agent.RegionAgentConfig;
-import java.util.List;
+import io.sealift.app.Sealift;
+import io.sealift.app.layout.Role;
 import io.sealift.app.trial.ParallelTasks;
 import io.sealift.benchmark.product.ScrapedMetrics;
-import java.net.URI;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClusterFinder;
+import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.io.IOException;
-import java.util.Objects;
-import java.util.HashMap;
-import io.sealift.app.Sealift;
-import java.util.TreeSet;
 import java.io.InputStream;
-import io.sealift.app.layout.Role;
-import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE_ADDRESS;
-import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A head office from {@code server init}, and branches from {@code join}, on a {@link
@@ -81,11 +82,20 @@ final class Fleet implements AutoCloseable {
 
   /** Sets the head office up, and returns when its agent is online. */
   void open() throws IOException, InterruptedException {
-    String init = "server init --json --host %s --region %s --dir".formatted(HEAD_OFFICE_ADDRESS, HEAD_OFFICE);
+    String init =
+        "server init --json --host %s --region %s --dir"
+            .formatted(HEAD_OFFICE_ADDRESS, HEAD_OFFICE);
     run(init, directory.resolve(HEAD_OFFICE));
     headOffice.start();
     ClusterFinder logins = new ClusterFinder(environment(HEAD_OFFICE));
-    api = network.host(HEAD_OFFICE).call(() -> new ApiClient(logins.find(Optional.empty(), Optional.empty()).settings(), Duration.ofSeconds(30)));
+    api =
+        network
+            .host(HEAD_OFFICE)
+            .call(
+                () ->
+                    new ApiClient(
+                        logins.find(Optional.empty(), Optional.empty()).settings(),
+                        Duration.ofSeconds(30)));
     awaitAgents();
   }
 
@@ -95,15 +105,29 @@ final class Fleet implements AutoCloseable {
     for (int number = agents.size() + 1; number <= branches; number++) {
       String site = "shop-%02d".formatted(number);
       network.addBranch(site);
-      String join = StrictJson.mapper().readTree(run("region add --json " + site).text()).required("command").asText();
+      String join =
+          StrictJson.mapper()
+              .readTree(run("region add --json " + site).text())
+              .required("command")
+              .asText();
       Path settings = directory.resolve(site);
-      NetworkHost.await(start(site, site, join.substring(join.indexOf("join ")) + " --dir", settings)).succeeded();
-      starts.add(network.host(site).start(() -> {
-        ConfigValues values = RegionAgentConfig.read(Optional.of(Role.AGENT.fileIn(settings)), Map.of());
-        RegionAgent agent = RegionAgent.start(RegionAgentConfig.of(values).withoutStopGrace(), new RoleMetricsRegistry());
-        agents.put(site, agent);
-        return agent;
-      }));
+      NetworkHost.await(
+              start(site, site, join.substring(join.indexOf("join ")) + " --dir", settings))
+          .succeeded();
+      starts.add(
+          network
+              .host(site)
+              .start(
+                  () -> {
+                    ConfigValues values =
+                        RegionAgentConfig.read(Optional.of(Role.AGENT.fileIn(settings)), Map.of());
+                    RegionAgent agent =
+                        RegionAgent.start(
+                            RegionAgentConfig.of(values).withoutStopGrace(),
+                            new RoleMetricsRegistry());
+                    agents.put(site, agent);
+                    return agent;
+                  }));
     }
     for (Future<?> start : starts) {
       await("the start of an agent", start::isDone);
@@ -113,7 +137,13 @@ final class Fleet implements AutoCloseable {
   }
 
   void awaitAgents() throws IOException, InterruptedException {
-    await("all agents", () -> ask(api -> api.call(RegionApi.LIST_REGIONS)).regions().stream().filter(region -> region.agents() > 0).count() > agents.size());
+    await(
+        "all agents",
+        () ->
+            ask(api -> api.call(RegionApi.LIST_REGIONS)).regions().stream()
+                    .filter(region -> region.agents() > 0)
+                    .count()
+                > agents.size());
   }
 
   List<String> branches() {
@@ -131,17 +161,27 @@ final class Fleet implements AutoCloseable {
   }
 
   private Future<Output> start(String site, String user, String line, Path... files) {
-    String[] words = Stream.concat(Stream.of(line.split(" ")), Stream.of(files).map(Path::toString)).toArray(String[]::new);
-    return network.host(site).start(() -> {
-      StringWriter text = new StringWriter();
-      PrintWriter out = new PrintWriter(text);
-      int code = Sealift.programFor(environment(user), InputStream.nullInputStream(), words).setOut(out).setErr(out).execute(words);
-      return new Output(code, text.toString());
-    });
+    String[] words =
+        Stream.concat(Stream.of(line.split(" ")), Stream.of(files).map(Path::toString))
+            .toArray(String[]::new);
+    return network
+        .host(site)
+        .start(
+            () -> {
+              StringWriter text = new StringWriter();
+              PrintWriter out = new PrintWriter(text);
+              int code =
+                  Sealift.programFor(environment(user), InputStream.nullInputStream(), words)
+                      .setOut(out)
+                      .setErr(out)
+                      .execute(words);
+              return new Output(code, text.toString());
+            });
   }
 
   private Map<String, String> environment(String user) {
-    return Map.of("XDG_CONFIG_HOME", directory.resolve("logins").resolve(user).toString(), "COLUMNS", "80");
+    return Map.of(
+        "XDG_CONFIG_HOME", directory.resolve("logins").resolve(user).toString(), "COLUMNS", "80");
   }
 
   private interface Request<T> {
@@ -152,7 +192,9 @@ final class Fleet implements AutoCloseable {
     return network.host(HEAD_OFFICE).call(() -> request.send(Objects.requireNonNull(api)));
   }
 
-  /** The current problems, as {@code CODE SUBJECT}, without the reminder to check the recovery key. */
+  /**
+   * The current problems, as {@code CODE SUBJECT}, without the reminder to check the recovery key.
+   */
   List<String> problems() throws IOException, InterruptedException {
     return ask(api -> api.call(RegionApi.LIST_PROBLEMS)).problems().stream()
         .filter(problem -> !problem.code().equals(ProblemCode.RECOVERY_KEY_UNCHECKED.name()))
@@ -183,7 +225,12 @@ final class Fleet implements AutoCloseable {
           backupSizes.putIfAbsent(file, file.toFile().length());
         }
       }
-      bySite.put(site, backupSizes.entrySet().stream().filter(file -> file.getKey().startsWith(backups)).mapToLong(Map.Entry::getValue).sum());
+      bySite.put(
+          site,
+          backupSizes.entrySet().stream()
+              .filter(file -> file.getKey().startsWith(backups))
+              .mapToLong(Map.Entry::getValue)
+              .sum());
     }
     return new SiteBytes(bySite);
   }
@@ -207,7 +254,10 @@ final class Fleet implements AutoCloseable {
       }
       TimeUnit.SECONDS.sleep(1);
     }
-    throw new IOException("timed out waiting for %s; problems: %s; errors: %s".formatted(what, seenProblems, headOffice.errors()), failure);
+    throw new IOException(
+        "timed out waiting for %s; problems: %s; errors: %s"
+            .formatted(what, seenProblems, headOffice.errors()),
+        failure);
   }
 
   void pass(Duration time) throws IOException, InterruptedException {
@@ -217,7 +267,8 @@ final class Fleet implements AutoCloseable {
 
   @Override
   public void close() {
-    try (network; headOffice) {
+    try (network;
+        headOffice) {
       ParallelTasks.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList());
     }
   }

@@ -1,18 +1,18 @@
 package io.sealift.benchmark.fleet;
 
-import java.util.function.Consumer;
-import java.lang.management.ManagementFactory;
-import java.util.List;
-import io.sealift.benchmark.peer.Programs;
-import io.sealift.benchmark.measure.ResultGroup;
-import java.io.IOException;
-import io.sealift.benchmark.scale.SimulatedFleet;
-import io.sealift.benchmark.measure.WorkDirectory;
-import java.nio.file.Path;
-import java.util.Optional;
-import io.sealift.benchmark.measure.ResultGroupBuilder;
 import io.sealift.benchmark.fleet.FleetScenario.FaultResult;
 import io.sealift.benchmark.fleet.FleetScenario.ReleaseCost;
+import io.sealift.benchmark.measure.ResultGroup;
+import io.sealift.benchmark.measure.ResultGroupBuilder;
+import io.sealift.benchmark.measure.WorkDirectory;
+import io.sealift.benchmark.peer.Programs;
+import io.sealift.benchmark.scale.SimulatedFleet;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Measures thirty real sites with faults, and simulates a year and 300 sites. */
 public record FleetBenchmark(Consumer<String> progress, Consumer<ResultGroup> done) {
@@ -25,12 +25,14 @@ public record FleetBenchmark(Consumer<String> progress, Consumer<ResultGroup> do
     // The simulations come first, because stopped agents would disturb the measured heap.
     year();
     threeHundredSites();
-    Optional<String> missing = Programs.missing("tc", "iproute2").or(() -> Programs.missing("nft", "nftables"));
+    Optional<String> missing =
+        Programs.missing("tc", "iproute2").or(() -> Programs.missing("nft", "nftables"));
     if (missing.isPresent() || !NetworkHost.isPermitted()) {
       done.accept(ResultGroup.skipped(REAL, missing.orElse("only root can create networks")));
       return;
     }
-    try (WorkDirectory work = new WorkDirectory(parent); Fleet fleet = new Fleet(work.path())) {
+    try (WorkDirectory work = new WorkDirectory(parent);
+        Fleet fleet = new Fleet(work.path())) {
       realSites(new FleetScenario(fleet, work.path()));
     }
   }
@@ -71,7 +73,11 @@ public record FleetBenchmark(Consumer<String> progress, Consumer<ResultGroup> do
     ResultGroupBuilder values = new ResultGroupBuilder(List.of());
     // A quarter of the package's heap leaves room for a second copy of the state, and the API.
     values.add("heap of the engine after a year", (liveHeap() - emptyHeap) / MIB, "MiB", 128);
-    values.add("records of a release on day 365 / on day 6", last.writtenRecords() / early.writtenRecords(), "x", 1.1);
+    values.add(
+        "records of a release on day 365 / on day 6",
+        last.writtenRecords() / early.writtenRecords(),
+        "x",
+        1.1);
     values.add("backup after 1,000 releases", backup / 1e3, "kB", 500);
     values.add("backups for a site and month", fleet.monthlyBackupBytes() / 1e6, "MB", 30);
     values.report("30 sites, a year of ten nightly images with --keep 3" + SIMULATED, done);

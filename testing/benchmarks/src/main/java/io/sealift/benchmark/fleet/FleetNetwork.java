@@ -1,12 +1,12 @@
 package io.sealift.benchmark.fleet;
 
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.io.IOException;
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * A router between a head office and its branches. Like NAT, it drops each new connection to a
@@ -73,7 +73,8 @@ final class FleetNetwork implements AutoCloseable {
     StringBuilder rules = new StringBuilder();
     for (Flow flow : Flow.values()) {
       for (String match : flow.matches.replace("BRANCH", address).lines().toList()) {
-        rules.append("add rule ip fleet count %s counter comment \"%s %s\";".formatted(match, name, flow));
+        rules.append(
+            "add rule ip fleet count %s counter comment \"%s %s\";".formatted(match, name, flow));
       }
     }
     router.shell("ip link set %s master branches; nft '%s'".formatted(name, rules));
@@ -107,14 +108,16 @@ final class FleetNetwork implements AutoCloseable {
   /** Drops all packets of these sites, without an answer. All other sites are connected again. */
   void cutOff(List<String> names) throws IOException, InterruptedException {
     StringBuilder rules = new StringBuilder("flush set ip fleet cut;");
-    names.forEach(name -> rules.append("add element ip fleet cut { %s };".formatted(site(name).address())));
+    names.forEach(
+        name -> rules.append("add element ip fleet cut { %s };".formatted(site(name).address())));
     router.shell("nft '%s'".formatted(rules));
   }
 
   /** Sets the speed of the lines to these branches, as {@code 256kbit}. */
   void limit(List<String> branches, String rate) throws IOException, InterruptedException {
     for (String name : branches) {
-      router.shell("tc qdisc replace dev %s root tbf rate %s burst 16k latency 500ms".formatted(name, rate));
+      router.shell(
+          "tc qdisc replace dev %s root tbf rate %s burst 16k latency 500ms".formatted(name, rate));
     }
   }
 

@@ -1,24 +1,25 @@
 package io.sealift.benchmark.fleet;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Files;
-import io.sealift.protocol.api.VersionJson;
-import java.nio.file.Path;
-import java.util.concurrent.Future;
-import io.sealift.protocol.api.NameJson;
-import java.util.List;
-import java.util.Comparator;
-import java.util.Collections;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.nio.file.StandardOpenOption;
-import io.sealift.protocol.api.ImageStatus;
-import io.sealift.client.ApiJson;
-import java.util.SplittableRandom;
-import io.sealift.benchmark.fleet.FleetNetwork.Flow;
-import io.sealift.benchmark.fleet.Fleet.Output;
 import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE;
+
+import io.sealift.benchmark.fleet.Fleet.Output;
+import io.sealift.benchmark.fleet.FleetNetwork.Flow;
+import io.sealift.client.ApiJson;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Future;
 
 /**
  * The steps that the fleet's benchmark and its test share. Each returns what it has counted, and
@@ -54,7 +55,8 @@ final class FleetScenario {
    * @param cpuSeconds of Kafka and the coordinator
    * @param waited the longest output of {@code import --wait}
    */
-  record ReleaseCost(double bytes, double addedBytes, double cpuSeconds, double journalRecords, Output waited) {}
+  record ReleaseCost(
+      double bytes, double addedBytes, double cpuSeconds, double journalRecords, Output waited) {}
 
   /**
    * A release with a fault in its middle.
@@ -71,7 +73,8 @@ final class FleetScenario {
    * @param sendRate the mean bytes per second, until all other sites had the version
    * @param finishedSlowSites the slow sites that had it by then
    */
-  record StragglerResult(FaultResult release, List<String> absent, double sendRate, long finishedSlowSites) {}
+  record StragglerResult(
+      FaultResult release, List<String> absent, double sendRate, long finishedSlowSites) {}
 
   private record NameListing(List<NameJson> names) {}
 
@@ -165,17 +168,21 @@ final class FleetScenario {
     Output status = status();
 
     fleet.run("region set north --max-send-rate none");
-network.limit(slow, "100mbit");
+    network.limit(slow, "100mbit");
     network.cutOff(List.of());
     return new StragglerResult(release.result(status), absent, rate, finished);
   }
 
-  /** Exports the latest version at each branch, and counts the exports that equal the last import. */
+  /**
+   * Exports the latest version at each branch, and counts the exports that equal the last import.
+   */
   int equalExports() throws IOException, InterruptedException {
     Path exported = disk.resolveSibling("exported.raw");
     int equal = 0;
     for (String site : fleet.branches()) {
-      NetworkHost.await(fleet.start(site, "image export web --region %s --output".formatted(site), exported)).succeeded();
+      NetworkHost.await(
+              fleet.start(site, "image export web --region %s --output".formatted(site), exported))
+          .succeeded();
       equal += Files.mismatch(disk, exported) < 0 ? 1 : 0;
       Files.delete(exported);
     }
@@ -204,7 +211,8 @@ network.limit(slow, "100mbit");
     byte[] change = new byte[changedBytes];
     random.nextBytes(change);
     Files.write(disk, change, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    return fleet.start(HEAD_OFFICE, "image import --name web --region north --wait --timeout 15m", disk);
+    return fleet.start(
+        HEAD_OFFICE, "image import --name web --region north --wait --timeout 15m", disk);
   }
 
   private Output finish(Future<Output> command) throws IOException, InterruptedException {

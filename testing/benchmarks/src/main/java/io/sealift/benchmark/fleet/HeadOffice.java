@@ -1,21 +1,24 @@
 package io.sealift.benchmark.fleet;
 
-import java.util.UUID;
+import io.sealift.app.Sealift;
 import io.sealift.benchmark.measure.ChildProcess;
+import java.io.IOException;
 import java.nio.file.Files;
-import java.util.Objects;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import io.sealift.app.Sealift;
-import java.nio.file.Path;
 import java.util.Map;
-import java.time.Duration;
-import java.io.IOException;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** The three processes of a head office, with the memory of the Debian package. Confined to one thread. */
+/**
+ * The three processes of a head office, with the memory of the Debian package. Confined to one
+ * thread.
+ */
 final class HeadOffice implements AutoCloseable {
 
   private static final String KAFKA = "kafka";
@@ -45,9 +48,12 @@ final class HeadOffice implements AutoCloseable {
   }
 
   private void start(String role, String memory) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", AS_ANOTHER_MACHINE, role));
+    List<String> command =
+        new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", AS_ANOTHER_MACHINE, role));
     // In a run of minutes, the optimizing compiler would use more CPU time than the releases.
-    command.addAll(ChildProcess.command(Sealift.class, memory + " -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"));
+    command.addAll(
+        ChildProcess.command(
+            Sealift.class, memory + " -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"));
     command.addAll(List.of(role, "--config", directory.resolve(role + ".properties").toString()));
     ProcessBuilder process =
         new ProcessBuilder(command)
@@ -78,7 +84,9 @@ final class HeadOffice implements AutoCloseable {
   List<String> errors() throws IOException {
     List<String> errors = new ArrayList<>();
     for (String role : roles.keySet()) {
-      Files.readAllLines(log(role)).stream().filter(line -> line.contains("ERROR ")).forEach(errors::add);
+      Files.readAllLines(log(role)).stream()
+          .filter(line -> line.contains("ERROR "))
+          .forEach(errors::add);
     }
     return errors;
   }

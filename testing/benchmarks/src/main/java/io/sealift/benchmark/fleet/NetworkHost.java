@@ -1,18 +1,18 @@
 package io.sealift.benchmark.fleet;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.concurrent.FutureTask;
-import java.nio.charset.StandardCharsets;
+import com.sun.jna.Function;
+import com.sun.jna.Native;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.nio.file.Path;
-import java.util.concurrent.Future;
 import java.util.concurrent.ExecutorService;
-import com.sun.jna.Native;
-import com.sun.jna.Function;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /**
  * A machine on a simulated network: a thread in a Linux network namespace of its own. Threads and
@@ -33,10 +33,11 @@ final class NetworkHost implements AutoCloseable {
   }
 
   /** Whether this user may create namespaces on this machine. */
-static boolean isPermitted() throws IOException, InterruptedException {
-return new ProcessBuilder("unshare", "--net", "--mount", "true").start().waitFor() == 0; }
+  static boolean isPermitted() throws IOException, InterruptedException {
+    return new ProcessBuilder("unshare", "--net", "--mount", "true").start().waitFor() == 0;
+  }
 
-private static String enterNewNamespace() throws IOException {
+  private static String enterNewNamespace() throws IOException {
     if (Function.getFunction("c", "unshare").invokeInt(new Object[] {CLONE_NEWNET}) != 0) {
       throw new IOException("cannot create a network namespace: errno " + Native.getLastError());
     }
@@ -73,7 +74,9 @@ private static String enterNewNamespace() throws IOException {
    */
   String shell(String script) throws IOException, InterruptedException {
     Process shell =
-        spawn(new ProcessBuilder("sh", "-ec", "PATH=$PATH:/usr/sbin\n" + script).redirectErrorStream(true));
+        spawn(
+            new ProcessBuilder("sh", "-ec", "PATH=$PATH:/usr/sbin\n" + script)
+                .redirectErrorStream(true));
     String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (shell.waitFor() != 0) {
       throw new IOException("%s: %s".formatted(script, output));

@@ -1,8 +1,8 @@
 package io.sealift.benchmark.fleet;
 
 import java.util.Collections;
-import java.util.Map;
 import java.util.HashMap;
+import java.util.Map;
 
 /** A number of bytes for each branch. */
 record SiteBytes(Map<String, Long> bySite) {

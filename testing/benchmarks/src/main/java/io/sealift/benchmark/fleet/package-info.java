@@ -1,4 +1,7 @@
-/** A head office and thirty real branches behind NAT, with releases and faults. Counts bytes, lines and problems. */
+/**
+ * A head office and thirty real branches behind NAT, with releases and faults. Counts bytes, lines
+ * and problems.
+ */
 @NullMarked
 package io.sealift.benchmark.fleet;
 

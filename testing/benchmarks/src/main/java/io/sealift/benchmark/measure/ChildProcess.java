@@ -30,8 +30,8 @@ public record ChildProcess(String name, Process process, Path resultFile) implem
       throws IOException {
     Path result = Files.createTempFile("sealift-bench", ".txt");
     List<String> command = new ArrayList<>(command(program, options));
-command.add(1, "-D%s=%s".formatted(RESULT, result));
-command.addAll(List.of(arguments));
+    command.add(1, "-D%s=%s".formatted(RESULT, result));
+    command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -42,13 +42,19 @@ command.addAll(List.of(arguments));
 
   /** Returns the command that runs a main class. Spaces separate the JVM's options. */
   public static List<String> command(Class<?> program, String options) {
-List<String> command = new ArrayList<>();
-command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-command.addAll(List.of(options.split(" ", -1))); command.add("-XX:+ExitOnOutOfMemoryError");
-// The same JVM options as in the sealift launcher script.
-command.add("-XX:-UsePerfData"); command.add("-XX:Tier4InvocationThreshold=60000"); command.add("-XX:Tier4CompileThreshold=60000");
-command.add("-cp"); command.add(System.getProperty("java.class.path")); command.add(program.getName());
-return command; }
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(options.split(" ", -1)));
+    command.add("-XX:+ExitOnOutOfMemoryError");
+    // The same JVM options as in the sealift launcher script.
+    command.add("-XX:-UsePerfData");
+    command.add("-XX:Tier4InvocationThreshold=60000");
+    command.add("-XX:Tier4CompileThreshold=60000");
+    command.add("-cp");
+    command.add(System.getProperty("java.class.path"));
+    command.add(program.getName());
+    return command;
+  }
 
   /**
    * Waits for the result that the class passes to {@link #finish}.

@@ -2,19 +2,16 @@ package io.sealift.benchmark.product;
 
 import io.sealift.app.trial.TrialCluster;
 import io.sealift.model.AgentId;
-import io.sealift.security.tls.TrustedAuthorities;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import javax.net.ssl.HttpsURLConnection;
 
-/**
- * The metrics of an agent at one moment.
- */
+/** The metrics of an agent at one moment. */
 record AgentCounters(ScrapedMetrics page) {
 
-static AgentCounters read(TrialCluster cluster, AgentId agent) throws IOException { return new AgentCounters(ScrapedMetrics.read(URI.create(cluster.metrics(agent)), cluster.login())); }
+  static AgentCounters read(TrialCluster cluster, AgentId agent) throws IOException {
+    return new AgentCounters(
+        ScrapedMetrics.read(URI.create(cluster.metrics(agent)), cluster.login()));
+  }
 
   /** The bytes that the agent has sent to users and servers. */
   double downloadedBytes() {
@@ -30,6 +27,4 @@ static AgentCounters read(TrialCluster cluster, AgentId agent) throws IOExceptio
   double unwraps() {
     return page.sum("sealift_kms_calls_seconds_count", "operation=\"unwrap\"");
   }
-
-  
 }

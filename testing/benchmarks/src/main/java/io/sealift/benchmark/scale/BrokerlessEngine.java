@@ -1,14 +1,5 @@
 package io.sealift.benchmark.scale;
 
-import java.util.stream.IntStream;
-import io.sealift.model.TaskId;
-import java.util.Map;
-import io.sealift.coordinator.state.TargetId;
-import io.sealift.protocol.api.TransferApi.UploadedDisk;
-import io.sealift.model.SnapshotId;
-import io.sealift.model.AttemptId;
-import io.sealift.protocol.message.TaskHeader;
-import io.sealift.model.AgentId;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
@@ -18,16 +9,23 @@ import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
+import io.sealift.model.AgentId;
+import io.sealift.model.AttemptId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RandomIdSource;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.TaskId;
+import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.security.ticket.TextSigner;
 import io.sealift.security.ticket.TicketSigner;
@@ -36,7 +34,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Decides like the engine, and writes the same messages and journal records, but to no broker. Time
@@ -48,14 +48,14 @@ final class BrokerlessEngine {
   private static final Duration COMMAND = Duration.ofMillis(1);
 
   final ClusterState state = new ClusterState();
-  
-/** The journal as Kafka compacts it, if the caller has asked for it. */
-Optional<Map<String, Entity>> liveRecords = Optional.empty();
 
-/** The records that the engine has written. */
-long records;
+  /** The journal as Kafka compacts it, if the caller has asked for it. */
+  Optional<Map<String, Entity>> liveRecords = Optional.empty();
 
-private final IdSource ids = new RandomIdSource();
+  /** The records that the engine has written. */
+  long records;
+
+  private final IdSource ids = new RandomIdSource();
   private final TicketSigner signer = new TicketSigner("bench");
   private final JsonMessageCodec<Entity> entities = JsonMessageCodec.of(Entity.class);
   private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
@@ -103,15 +103,41 @@ private final IdSource ids = new RandomIdSource();
   }
 
   /** Reports the segments of a prepared import with one disk, and completes the import. */
-void upload(TargetId target, AccountId account, int segments, StubAgents agents, List<TaskMessage> published) throws IOException {
-SnapshotId snapshot = state.target(target).orElseThrow().snapshots().get(0); List<Integer> all = IntStream.range(0, segments).boxed().toList(); List<byte[]> uploads = new ArrayList<>();
-for (int segment : all) { AttemptId attempt = agents.attempt(); TaskHeader head = new TaskHeader(new TaskId(TaskId.PREFIX + newId()), 1, target.jobId(), target.region());
-uploads.add(reports.encode(new ReportMessage.SegmentSealed(head, attempt, AgentId.of(target.region(), 1), snapshot, agents.receipt(segment, attempt)))); }
-published.addAll(step(uploads)); command(account, new Command.CompleteImport(target.jobId(), List.of(new UploadedDisk(snapshot, all))), published); }
+  void upload(
+      TargetId target,
+      AccountId account,
+      int segments,
+      StubAgents agents,
+      List<TaskMessage> published)
+      throws IOException {
+    SnapshotId snapshot = state.target(target).orElseThrow().snapshots().get(0);
+    List<Integer> all = IntStream.range(0, segments).boxed().toList();
+    List<byte[]> uploads = new ArrayList<>();
+    for (int segment : all) {
+      AttemptId attempt = agents.attempt();
+      TaskHeader head =
+          new TaskHeader(new TaskId(TaskId.PREFIX + newId()), 1, target.jobId(), target.region());
+      uploads.add(
+          reports.encode(
+              new ReportMessage.SegmentSealed(
+                  head,
+                  attempt,
+                  AgentId.of(target.region(), 1),
+                  snapshot,
+                  agents.receipt(segment, attempt))));
+    }
+    published.addAll(step(uploads));
+    command(
+        account,
+        new Command.CompleteImport(target.jobId(), List.of(new UploadedDisk(snapshot, all))),
+        published);
+  }
 
-boolean hasDueRegions() { return decider.hasDueRegions(); }
+  boolean hasDueRegions() {
+    return decider.hasDueRegions();
+  }
 
-/** Decides a batch of reports, and everything that is due. Returns the tasks to publish. */
+  /** Decides a batch of reports, and everything that is due. Returns the tasks to publish. */
   List<TaskMessage> step(List<byte[]> batch) throws IOException {
     BatchChanges changes = new BatchChanges(state, now);
     for (byte[] report : batch) {
@@ -127,8 +153,16 @@ boolean hasDueRegions() { return decider.hasDueRegions(); }
   private List<TaskMessage> written(BatchChanges changes) throws IOException {
     decider.advance(changes, now);
     changes.records().values().forEach(record -> record.ifPresent(entities::encode));
-records += changes.records().size();
-liveRecords.ifPresent(live -> changes.records().forEach((key, record) -> { live.remove(key); record.ifPresent(entity -> live.put(key, entity)); }));
+    records += changes.records().size();
+    liveRecords.ifPresent(
+        live ->
+            changes
+                .records()
+                .forEach(
+                    (key, record) -> {
+                      live.remove(key);
+                      record.ifPresent(entity -> live.put(key, entity));
+                    }));
     TaskTicketIssuer tickets =
         new TaskTicketIssuer(signer::sign, signer.now(), EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory writer = new TaskMessageFactory(state, tickets, ENTRIES);

@@ -1,46 +1,46 @@
 package io.sealift.benchmark.scale;
 
-import java.util.Map;
-import io.sealift.protocol.api.ImportRequest;
-import io.sealift.protocol.message.JsonMessageCodec;
-import java.nio.charset.StandardCharsets;
-import io.sealift.model.RegionId;
-import java.time.Duration;
-import io.sealift.coordinator.state.TargetId;
-import java.util.LinkedHashMap;
-import io.sealift.protocol.message.ReportMessage;
-import java.util.SplittableRandom;
-import java.util.List;
-import io.sealift.model.digest.DiskSketch;
-import io.sealift.model.digest.DiskDigest;
 import io.sealift.client.ApiJson;
-import java.io.IOException;
-import java.util.ArrayList;
-import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Region;
-import io.sealift.model.AgentId;
-import io.sealift.coordinator.state.cluster.ImageVersions;
-import java.util.stream.IntStream;
-import io.sealift.coordinator.rules.CatalogPolicy;
-import java.time.Instant;
-import java.util.stream.Collectors;
-import io.sealift.protocol.api.ImportRequestBuilder;
-import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.protocol.api.AccountRole;
-import io.sealift.model.CopyJobId;
-import java.util.Optional;
-import io.sealift.model.AccountId;
-import io.sealift.coordinator.state.Entity;
-import java.util.stream.Stream;
-import io.sealift.protocol.message.TaskMessage;
 import io.sealift.coordinator.command.Command;
-import io.sealift.protocol.api.VersionApi.RuleChange;
 import io.sealift.coordinator.command.ImageVersionCommand.Replicate;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.AgentId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.DiskSketch;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportRequestBuilder;
+import io.sealift.protocol.api.VersionApi.RuleChange;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.TaskMessage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Ten nightly images go to all sites with {@code --keep 3}. The engine's decisions and the backups are
- * real. Agents and time are simulated, and there is no broker. Confined to one thread.
+ * Ten nightly images go to all sites with {@code --keep 3}. The engine's decisions and the backups
+ * are real. Agents and time are simulated, and there is no broker. Confined to one thread.
  */
 public final class SimulatedFleet {
 
@@ -68,9 +68,13 @@ public final class SimulatedFleet {
   public record Day(double writtenRecords, Map<String, Long> liveRecords, long backupBytes) {}
 
   public SimulatedFleet(int branches) {
-    List<RegionId> sites = IntStream.range(0, branches).mapToObj(i -> new RegionId("shop-" + i)).toList();
-    List<Region> regions = Stream.concat(Stream.of(HEAD_OFFICE), sites.stream()).map(Region::configured).toList();
-    engine = new BrokerlessEngine(new EnginePolicy(5, 5, Duration.ofDays(30), CatalogPolicy.DEFAULTS, regions));
+    List<RegionId> sites =
+        IntStream.range(0, branches).mapToObj(i -> new RegionId("shop-" + i)).toList();
+    List<Region> regions =
+        Stream.concat(Stream.of(HEAD_OFFICE), sites.stream()).map(Region::configured).toList();
+    engine =
+        new BrokerlessEngine(
+            new EnginePolicy(5, 5, Duration.ofDays(30), CatalogPolicy.DEFAULTS, regions));
     engine.liveRecords = Optional.of(journal);
     Account account = new Account(ACCOUNT, AccountRole.OPERATOR, List.of(), engine.now());
     engine.state.apply(account.key(), account);
@@ -84,38 +88,61 @@ public final class SimulatedFleet {
    */
   public Day runUntil(int last) throws IOException {
     Day figures;
-    do { figures = nextDay(); } while (day < last);
+    do {
+      figures = nextDay();
+    } while (day < last);
     return figures;
   }
 
   /** The most bytes of backups that a site has received in a calendar month. */
-  public long monthlyBackupBytes() { return backups.mostBytesOfASiteAndMonth(); }
+  public long monthlyBackupBytes() {
+    return backups.mostBytesOfASiteAndMonth();
+  }
 
   private Day nextDay() throws IOException {
     day++;
     Instant start = engine.now();
     long records = engine.records;
-    for (int name = 0; name < RELEASES_A_DAY; name++) { release("web-" + name); }
+    for (int name = 0; name < RELEASES_A_DAY; name++) {
+      release("web-" + name);
+    }
     engine.pass(Duration.ofHours(1));
     work();
-    Day figures = new Day((double) (engine.records - records) / RELEASES_A_DAY,
-        journal.keySet().stream().collect(Collectors.groupingBy(key -> key.split("/", -1)[0], Collectors.counting())),
-        backups.measure(journal));
+    Day figures =
+        new Day(
+            (double) (engine.records - records) / RELEASES_A_DAY,
+            journal.keySet().stream()
+                .collect(
+                    Collectors.groupingBy(key -> key.split("/", -1)[0], Collectors.counting())),
+            backups.measure(journal));
     engine.pass(Duration.between(engine.now(), start.plus(Duration.ofDays(1))));
     return figures;
   }
 
   private void release(String name) throws IOException {
     DiskSketch sketch = DiskSketch.of(100, random.longs(DiskSketch.SAMPLES).toArray());
-    var disk = new ImportRequest.Disk(64L << 20, DiskDigest.of(agents.randomBytes(32)), Optional.of(sketch));
-    ImportRequest request = ImportRequestBuilder.builder().requestToken(engine.newId()).region(HEAD_OFFICE.value()).name(name).disks(List.of(disk)).build();
+    var disk =
+        new ImportRequest.Disk(
+            64L << 20, DiskDigest.of(agents.randomBytes(32)), Optional.of(sketch));
+    ImportRequest request =
+        ImportRequestBuilder.builder()
+            .requestToken(engine.newId())
+            .region(HEAD_OFFICE.value())
+            .name(name)
+            .disks(List.of(disk))
+            .build();
     hearAgents();
-    CopyJobId job = new CopyJobId(engine.command(ACCOUNT, new Command.SubmitImport(request, Optional.empty()), tasks));
+    CopyJobId job =
+        new CopyJobId(
+            engine.command(ACCOUNT, new Command.SubmitImport(request, Optional.empty()), tasks));
     work();
     engine.upload(new TargetId(job, HEAD_OFFICE), ACCOUNT, 1, agents, tasks);
     work();
     if (day == 1) {
-      byte[] rule = "{\"name\":\"%s\",\"allRegions\":true,\"keep\":3}".formatted(name).getBytes(StandardCharsets.UTF_8);
+      byte[] rule =
+          "{\"name\":\"%s\",\"allRegions\":true,\"keep\":3}"
+              .formatted(name)
+              .getBytes(StandardCharsets.UTF_8);
       engine.command(ACCOUNT, new Replicate(ApiJson.decode(rule, RuleChange.class)), tasks);
       work();
     }
@@ -132,17 +159,23 @@ public final class SimulatedFleet {
       records = engine.records;
       engine.pass(Duration.ofMillis(500 + random.nextLong(500)));
       hearAgents();
-      List<byte[]> reports = tasks.stream().map(task -> codec.encode(agents.perform(task, AgentId.of(task.head().region(), 1)))).toList();
+      List<byte[]> reports =
+          tasks.stream()
+              .map(task -> codec.encode(agents.perform(task, AgentId.of(task.head().region(), 1))))
+              .toList();
       tasks.clear();
       tasks.addAll(engine.step(reports));
-      while (engine.hasDueRegions()) { tasks.addAll(engine.step(List.of())); }
+      while (engine.hasDueRegions()) {
+        tasks.addAll(engine.step(List.of()));
+      }
     } while (engine.records > records);
     backups.deliver(engine.state, engine.now());
   }
 
   private void hearAgents() {
     for (RegionId region : engine.state.regions()) {
-      engine.heard(StubAgents.registration(AgentId.of(region, 1), region, SLOTS, SLOTS, engine.now()));
+      engine.heard(
+          StubAgents.registration(AgentId.of(region, 1), region, SLOTS, SLOTS, engine.now()));
     }
   }
 }

@@ -1,15 +1,11 @@
 package io.sealift.benchmark.scale;
 
-import io.sealift.model.RandomIdSource;
-import java.util.Base64;
-import java.util.HexFormat;
-import io.sealift.model.IdSource;
-import java.util.SplittableRandom;
-import java.util.List;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.DataKeyId;
+import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
+import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
@@ -26,16 +22,21 @@ import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.WrappedKey;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /** Agents that do nothing, and report at once that it is done. */
 final class StubAgents {
   private static final String HASH = "ab".repeat(32);
   private static final long SEGMENT_BYTES = 64L << 20;
-  /** Hashes and keys are random, because constants would compress better than real ones. */
-private final SplittableRandom random = new SplittableRandom(1);
 
-private final IdSource ids = new RandomIdSource();
+  /** Hashes and keys are random, because constants would compress better than real ones. */
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  private final IdSource ids = new RandomIdSource();
 
   static AgentRegistered registration(
       AgentId agent, RegionId region, int slots, int freeSlots, Instant now) {
@@ -66,11 +67,17 @@ private final IdSource ids = new RandomIdSource();
         Optional.empty());
   }
 
-  byte[] randomBytes(int count) { byte[] bytes = new byte[count]; random.nextBytes(bytes); return bytes; }
+  byte[] randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    random.nextBytes(bytes);
+    return bytes;
+  }
 
-private String hash() { return HexFormat.of().formatHex(randomBytes(32)); }
+  private String hash() {
+    return HexFormat.of().formatHex(randomBytes(32));
+  }
 
-AttemptId attempt() {
+  AttemptId attempt() {
     return new AttemptId(AttemptId.PREFIX + ids.next());
   }
 
@@ -84,7 +91,8 @@ AttemptId attempt() {
         commit.plan().snapshotId(),
         commit.plan().geometry(),
         commit.segments().stream().map(file -> receipt(file.segment(), file.attempt())).toList(),
-        hash(), 4096);
+        hash(),
+        4096);
   }
 
   /** Returns the report of a successful attempt. */
@@ -101,7 +109,10 @@ AttemptId attempt() {
                       new PreparedSnapshot(
                           plan.snapshotId(),
                           new DataKeyId(DataKeyId.PREFIX + ids.next()),
-                          new WrappedKey(new KeyId(KeyId.PREFIX + "bench"), 1, Base64.getEncoder().encodeToString(randomBytes(60)))))
+                          new WrappedKey(
+                              new KeyId(KeyId.PREFIX + "bench"),
+                              1,
+                              Base64.getEncoder().encodeToString(randomBytes(60)))))
               .toList());
     }
     if (task instanceof TaskMessage.CopySegment copy) {
@@ -116,8 +127,12 @@ AttemptId attempt() {
       return new ReportMessage.TargetCommitted(
           task.head(), attempt, agent, commit.snapshots().stream().map(this::committed).toList());
     }
-    if (task instanceof TaskMessage.DeleteSnapshots delete) { return new ReportMessage.SnapshotsDeleted(task.head(), attempt, agent, delete.snapshots()); }
-if (task instanceof TaskMessage.VerifySnapshots) { return new ReportMessage.SnapshotsVerified(task.head(), attempt, agent, 1, 1, List.of()); }
-throw new IllegalStateException("unexpected task: " + task);
+    if (task instanceof TaskMessage.DeleteSnapshots delete) {
+      return new ReportMessage.SnapshotsDeleted(task.head(), attempt, agent, delete.snapshots());
+    }
+    if (task instanceof TaskMessage.VerifySnapshots) {
+      return new ReportMessage.SnapshotsVerified(task.head(), attempt, agent, 1, 1, List.of());
+    }
+    throw new IllegalStateException("unexpected task: " + task);
   }
 }

@@ -1,21 +1,22 @@
 package io.sealift.benchmark.fleet;
 
 import static io.sealift.testing.Prerequisites.assumeMachine;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import io.sealift.testing.RequiresPrograms;
-import org.junit.jupiter.api.Timeout;
-import org.assertj.core.api.SoftAssertions;
-import io.sealift.benchmark.fleet.FleetNetwork.Flow;
+
 import io.sealift.benchmark.fleet.Fleet.Output;
-import io.sealift.benchmark.fleet.FleetScenario.StragglerResult;
+import io.sealift.benchmark.fleet.FleetNetwork.Flow;
 import io.sealift.benchmark.fleet.FleetScenario.FaultResult;
 import io.sealift.benchmark.fleet.FleetScenario.ReleaseCost;
+import io.sealift.benchmark.fleet.FleetScenario.StragglerResult;
+import io.sealift.testing.RequiresPrograms;
+import java.nio.file.Path;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Thirty real agents behind NAT, with the real broker. Asserts counts and bytes, but no times. Joining
- * takes minutes, so all steps share one fleet, and a failed assertion does not end the run.
+ * Thirty real agents behind NAT, with the real broker. Asserts counts and bytes, but no times.
+ * Joining takes minutes, so all steps share one fleet, and a failed assertion does not end the run.
  */
 @RequiresPrograms({"ip", "nft", "tc", "setpriv", "unshare"})
 class FleetIT {
@@ -43,7 +44,8 @@ class FleetIT {
     all.assertAll();
   }
 
-  private void aSiteCostsTheSameAmongThirtyAsAmongFive(Fleet fleet, FleetScenario scenario) throws Exception {
+  private void aSiteCostsTheSameAmongThirtyAsAmongFive(Fleet fleet, FleetScenario scenario)
+      throws Exception {
     scenario.growTo(FleetScenario.FEW_SITES);
     ReleaseCost few = scenario.smallReleases();
     scenario.growTo(FleetScenario.SITES);
@@ -52,7 +54,10 @@ class FleetIT {
 
     ReleaseCost many = scenario.smallReleases();
 
-    all.assertThat(many.addedBytes()).as("%s and %s", few, many).isBetween(4096.0, 100_000.0).isLessThan(1.5 * few.addedBytes());
+    all.assertThat(many.addedBytes())
+        .as("%s and %s", few, many)
+        .isBetween(4096.0, 100_000.0)
+        .isLessThan(1.5 * few.addedBytes());
     all.assertThat(fleet.network.bytes(Flow.TO_OTHER_BRANCHES)).isEqualTo(probes);
     all.assertThat(fleet.metric(REPEATED_TASKS)).as(REPEATED_TASKS).isEqualTo(repeated);
     all.assertThat(fleet.takeSeenProblems()).isEmpty();
@@ -61,7 +66,8 @@ class FleetIT {
   }
 
   private void aRestartMakesNoSiteOffline(FaultResult restart) {
-    all.assertThat(restart.problems()).isSubsetOf("COORDINATOR_NOT_READY cluster", "KAFKA_UNAVAILABLE cluster");
+    all.assertThat(restart.problems())
+        .isSubsetOf("COORDINATOR_NOT_READY cluster", "KAFKA_UNAVAILABLE cluster");
     all.assertThat(restart.status().text()).doesNotContain("offline");
     assertLines(restart.status(), SCREEN_LINES);
   }
@@ -77,7 +83,9 @@ class FleetIT {
     all.assertThat(result.finishedSlowSites()).as("slow sites before the healthy ones").isZero();
     // The router also counts headers. A slow machine only lowers the rate.
     all.assertThat(result.sendRate()).as("send rate").isLessThan(1.15 * FleetScenario.SEND_RATE);
-    all.assertThat(result.release().problems()).isNotEmpty().isSubsetOf(result.absent().stream().map(site -> "NO_AGENT " + site).toList());
+    all.assertThat(result.release().problems())
+        .isNotEmpty()
+        .isSubsetOf(result.absent().stream().map(site -> "NO_AGENT " + site).toList());
     assertLines(result.release().status(), SCREEN_LINES);
   }
 

@@ -1,8 +1,9 @@
 package io.sealift.benchmark.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
+import org.junit.jupiter.api.Test;
 
 /** The short form of the year that {@code sealift bench --only fleet} simulates. */
 class SimulatedFleetIT {
@@ -16,7 +17,9 @@ class SimulatedFleetIT {
     SimulatedFleet.Day later = fleet.runUntil(40);
 
     // The fourth version of each name is in its grace period.
-    assertThat(later.liveRecords()).containsEntry("image", 10 * 4 * 31L).isEqualTo(settled.liveRecords());
+    assertThat(later.liveRecords())
+        .containsEntry("image", 10 * 4 * 31L)
+        .isEqualTo(settled.liveRecords());
     assertThat(later.writtenRecords()).isLessThan(1.05 * settled.writtenRecords());
     assertThat(later.backupBytes()).isBetween(100_000L, 500_000L);
     assertThat(fleet.monthlyBackupBytes()).isBetween(3_000_000L, 30_000_000L);
