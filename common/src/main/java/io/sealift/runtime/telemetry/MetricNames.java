@@ -237,7 +237,7 @@ public final class MetricNames {
   @MetricDescription(
       kind = GAUGE,
       tags = "region",
-      meaning = "Regions that this region probes, but cannot reach.")
+      meaning = "Probed regions that it cannot reach.")
   public static final String LINKS_CLOSED = "sealift.links.closed";
 
   @MetricDescription(

@@ -167,18 +167,13 @@ public record ReplicationPlanner(
    */
   public Optional<Blocked> switchedOff(VersionId version, RegionId region) {
     BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
-    Optional<Uplink> uplink =
+    Optional<String> source =
         named
             .in(version, region)
-            .flatMap(image -> Uplink.of(state(), new TargetId(image.jobId(), region)));
-    return calendar
-        .whyOff(region, now)
-        .filter(why -> calendar.nextChange(now).isEmpty())
-        .or(
-            () ->
-                uplink.flatMap(
-                    it -> it.whyOff(now).filter(why -> it.calendar().nextChange(now).isEmpty())))
-        .map(why -> new Blocked(why, false));
+            .flatMap(image -> Uplink.of(state(), new TargetId(image.jobId(), region)))
+            .flatMap(it -> it.whyOff(now).filter(why -> it.calendar().nextChange(now).isEmpty()));
+    var own = calendar.whyOff(region, now).filter(why -> calendar.nextChange(now).isEmpty());
+    return own.or(() -> source).map(why -> new Blocked(why, false));
   }
 
   /**

@@ -9,7 +9,9 @@ import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTicketIssuer;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
@@ -110,7 +112,11 @@ final class BrokerlessEngine {
       StubAgents agents,
       List<TaskMessage> published)
       throws IOException {
-    SnapshotId snapshot = state.target(target).orElseThrow().snapshots().get(0);
+    TargetCopy prepared = state.target(target).orElseThrow();
+    if (!(prepared.state() instanceof TargetState.Creating)) {
+      throw new IOException("an import is not prepared: " + prepared.state());
+    }
+    SnapshotId snapshot = prepared.snapshots().get(0);
     List<Integer> all = IntStream.range(0, segments).boxed().toList();
     List<byte[]> uploads = new ArrayList<>();
     for (int segment : all) {

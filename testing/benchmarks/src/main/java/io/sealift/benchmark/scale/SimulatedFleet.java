@@ -76,7 +76,12 @@ public final class SimulatedFleet {
         new BrokerlessEngine(
             new EnginePolicy(5, 5, Duration.ofDays(30), CatalogPolicy.DEFAULTS, regions));
     engine.liveRecords = Optional.of(journal);
-    Account account = new Account(ACCOUNT, AccountRole.OPERATOR, List.of(), engine.now());
+    Account account =
+        new Account(
+            ACCOUNT,
+            AccountRole.OPERATOR,
+            List.of(new Account.StoredAccessKey("ak-1", "sealed", true)),
+            engine.now());
     engine.state.apply(account.key(), account);
     backups = new SimulatedBackups(sites);
   }
