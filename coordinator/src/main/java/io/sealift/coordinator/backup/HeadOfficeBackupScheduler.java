@@ -107,7 +107,7 @@ final class HeadOfficeBackupScheduler {
     }
     if (!stored.get(0).backup().id().equals(weighedId)) {
       weighedId = stored.get(0).backup().id();
-      heaviest = BackupSizeAnalysis.heaviest(view.read(ClusterState::entities).values());
+      heaviest = BackupSizeAnalysis.heaviest(view.read(ClusterState::unorderedEntities));
     }
     return Optional.of(heaviest);
   }

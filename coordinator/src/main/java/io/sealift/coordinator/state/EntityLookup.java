@@ -119,6 +119,11 @@ public abstract class EntityLookup {
     return entities.copy();
   }
 
+  /** Returns a copy of all entities in any order, which holds a lock far shorter than sorting. */
+  public List<Entity> unorderedEntities() {
+    return entities.values();
+  }
+
   public int size() {
     return entities.size();
   }

@@ -1,7 +1,9 @@
 package io.sealift.coordinator.state;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -52,6 +54,12 @@ final class EntityTable {
   NavigableMap<String, Entity> copy() {
     NavigableMap<String, Entity> all = new TreeMap<>();
     kinds.values().forEach(all::putAll);
+    return all;
+  }
+
+  List<Entity> values() {
+    List<Entity> all = new ArrayList<>(size());
+    kinds.values().forEach(table -> all.addAll(table.values()));
     return all;
   }
 

@@ -66,6 +66,13 @@ final class JournalTemplate {
    */
   private static final int SHUFFLE = 0x9E3779B1;
 
+  /**
+   * The copies are written in transactions, like all real records. A coordinator shows records only
+   * after their commit marker. Without markers, it would apply the whole journal at its first
+   * decision, while requests wait.
+   */
+  private static final int COPIES_PER_TRANSACTION = 1_000;
+
   private final List<ConsumerRecord<String, byte[]>> records;
 
   private JournalTemplate(List<ConsumerRecord<String, byte[]>> records) {
@@ -101,7 +108,7 @@ final class JournalTemplate {
   /** Appends copies to the journal until there are this many more images. */
   void fill(KafkaSettings kafka, int images) throws IOException, InterruptedException {
     postponeCompaction(kafka);
-    Map<String, Object> properties = kafka.producer();
+    Map<String, Object> properties = kafka.transactionalProducer("sealift-bench-fill");
     properties.put(ProducerConfig.LINGER_MS_CONFIG, 20);
     properties.put(ProducerConfig.BATCH_SIZE_CONFIG, 1 << 20);
     List<TextTemplate> keys =
@@ -114,7 +121,13 @@ final class JournalTemplate {
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     int copies = images / images();
     try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(properties)) {
+      producer.initTransactions();
+      producer.beginTransaction();
       for (int copy = 0; copy < copies && failure.get() == null; copy++) {
+        if (copy > 0 && copy % COPIES_PER_TRANSACTION == 0) {
+          producer.commitTransaction();
+          producer.beginTransaction();
+        }
         Duration age = Duration.ofSeconds(copies - copy);
         for (int i = 0; i < records.size(); i++) {
           Future<RecordMetadata> unused =
@@ -128,6 +141,7 @@ final class JournalTemplate {
                   (sent, problem) -> failure.compareAndSet(null, problem));
         }
       }
+      producer.commitTransaction();
     }
     if (failure.get() != null) {
       throw new IOException("cannot fill the journal", failure.get());
