@@ -111,6 +111,8 @@ final class JournalTemplate {
     Map<String, Object> properties = kafka.transactionalProducer("sealift-bench-fill");
     properties.put(ProducerConfig.LINGER_MS_CONFIG, 20);
     properties.put(ProducerConfig.BATCH_SIZE_CONFIG, 1 << 20);
+    // Otherwise a busy broker can get the second batch of a transaction first, and logs an error.
+    properties.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
     List<TextTemplate> keys =
         records.stream().map(record -> new TextTemplate(record.key())).toList();
     List<TextTemplate> values =
