@@ -54,6 +54,13 @@ final class AgentAddressPublisher implements RecordHandler {
   private static final int MOST_FOR_PEERS = 4;
 
   /**
+   * How long a broadcast outlasts the registration that has caused it. Otherwise a site could
+   * switch its hub's broadcast on and off, until the hub's budget is spent and no site gets its
+   * address.
+   */
+  private static final Duration BROADCAST_HOLD = Duration.ofHours(1);
+
+  /**
    * Writes a record to the directives topic, and waits for Kafka's acknowledgement. A null value is
    * a tombstone.
    */
@@ -70,6 +77,7 @@ final class AgentAddressPublisher implements RecordHandler {
 
   // The addresses that go only to peers. A region is missing while nothing is known about it.
   private final Map<RegionId, List<AgentAddress>> forPeers = new HashMap<>();
+  private final Map<RegionId, Instant> broadcastNeededAt = new HashMap<>();
   private boolean hasNews;
 
   // The agents that were seen alive since listensSince. The set may be incomplete, because some
@@ -137,7 +145,6 @@ final class AgentAddressPublisher implements RecordHandler {
     seen.retainAll(names);
     PeerPlan plan = planner.get();
     Map<RegionId, Set<RegionId>> peers = plan.peers();
-    Set<RegionId> broadcast = new HashSet<>(plan.wellKnown());
     Set<RegionId> readers = new HashSet<>();
     peers.forEach(
         (region, others) -> {
@@ -151,13 +158,14 @@ final class AgentAddressPublisher implements RecordHandler {
             if (agent.readsPeers().orElse(false)) {
               readers.add(region);
             } else {
-              broadcast.addAll(others);
+              others.forEach(peer -> broadcastNeededAt.put(peer, now));
             }
           }
           if (!updateForPeers(agents, region, knowsAll || !running.isEmpty(), now)) {
-            broadcast.add(region);
+            broadcastNeededAt.put(region, now);
           }
         });
+    Set<RegionId> broadcast = broadcastRegions(plan, now);
     forPeers.keySet().retainAll(peers.keySet());
     sites.retain(readers, now);
     for (RegionId region : readers) {
@@ -222,6 +230,15 @@ final class AgentAddressPublisher implements RecordHandler {
       hasNews |= isPaid && !wanted.isEmpty();
     }
     return true;
+  }
+
+  private Set<RegionId> broadcastRegions(PeerPlan plan, Instant now) {
+    broadcastNeededAt
+        .values()
+        .removeIf(at -> Duration.between(at, now).abs().compareTo(BROADCAST_HOLD) > 0);
+    Set<RegionId> regions = new HashSet<>(plan.wellKnown());
+    regions.addAll(broadcastNeededAt.keySet());
+    return regions;
   }
 
   private static boolean isSilent(AgentRegistry.LastRegistration heard, Instant now) {

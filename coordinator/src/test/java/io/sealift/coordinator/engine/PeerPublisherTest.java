@@ -39,7 +39,7 @@ class PeerPublisherTest {
   private final AgentAddressPublisher publisher =
       new AgentAddressPublisher((key, value) -> broadcast.add(key));
   private final PeerPublisher sites = new PeerPublisher((to, message) -> at(to).add(message));
-  private final Instant now = Instant.parse("2026-03-01T12:00:00Z");
+  private Instant now = Instant.parse("2026-03-01T12:00:00Z");
 
   private static RegionId shop(int number) {
     return new RegionId("shop-" + number);
@@ -127,6 +127,25 @@ class PeerPublisherTest {
 
     assertThat(broadcast).containsExactlyInAnyOrder("address/shop-1/a", "address/shop-2/a");
     assertThat(at(shop(1))).isEmpty();
+  }
+
+  @Test
+  void aSiteCannotSwitchTheBroadcastOfItsSourceOnAndOff() throws Exception {
+    used.put(shop(1), Set.of(shop(2)));
+    start(5);
+    agents.recordRegistration(agent(shop(1)).withReadsPeers(Optional.empty()), now);
+    step(true);
+
+    agents.recordRegistration(agent(shop(1)), now);
+    step(true);
+    assertThat(broadcast).isEmpty();
+    assertThat(received).containsOnlyKeys(shop(1));
+
+    now = now.plusSeconds(3601);
+    view.regions().forEach(region -> agents.recordRegistration(agent(region), now));
+    step(true);
+    assertThat(broadcast).containsExactlyInAnyOrder("address/shop-1/a", "address/shop-2/a");
+    assertThat(at(shop(1))).map(ViewMessage::key).contains("peer/shop-2");
   }
 
   @Test
