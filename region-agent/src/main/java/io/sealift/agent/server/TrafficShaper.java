@@ -70,6 +70,12 @@ final class TrafficShaper extends ChannelDuplexHandler {
   /** How many bytes of the first write were passed on. */
   private long sent;
 
+  /**
+   * The bytes sent outside a turn, which the next turn pays for. If they counted at once, a flood
+   * of small responses to one site would stop the turns of all others.
+   */
+  private long unpaid;
+
   private boolean isWriting;
   private boolean awaitsTurn;
 
@@ -147,7 +153,7 @@ final class TrafficShaper extends ChannelDuplexHandler {
       keepAlive =
           own.executor()
               .scheduleWithFixedDelay(
-                  () -> send(1), KEEP_ALIVE_SECONDS, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+                  () -> send(1, false), KEEP_ALIVE_SECONDS, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     }
     long length =
         message instanceof FileRegion region ? region.count() : ((ByteBuf) message).readableBytes();
@@ -161,7 +167,7 @@ final class TrafficShaper extends ChannelDuplexHandler {
     }
     if (writes.getFirst().message() instanceof ByteBuf
         && writes.getFirst().length() <= HEAD_BYTES) {
-      send(HEAD_BYTES);
+      send(HEAD_BYTES, false);
     } else if (!awaitsTurn) {
       awaitsTurn = true;
       ScheduledExecutorService loop = Objects.requireNonNull(context).executor();
@@ -177,11 +183,11 @@ final class TrafficShaper extends ChannelDuplexHandler {
     if (maxBytes == 0) {
       Objects.requireNonNull(context).close();
     } else {
-      send(maxBytes);
+      send(maxBytes, true);
     }
   }
 
-  private void send(long maxBytes) {
+  private void send(long maxBytes, boolean isTurn) {
     if (writes.isEmpty() || isWriting) {
       return;
     }
@@ -190,7 +196,12 @@ final class TrafficShaper extends ChannelDuplexHandler {
     Object slice = slice(write, sent, length);
     sent += length;
     isWriting = true;
-    limiter.charge(length);
+    if (isTurn) {
+      limiter.charge(unpaid + length);
+      unpaid = 0;
+    } else {
+      unpaid = Math.min(unpaid + length, 2L * HEAD_BYTES);
+    }
     Objects.requireNonNull(context)
         .writeAndFlush(slice)
         .addListener(

@@ -31,6 +31,7 @@ class SendLimitTest {
   void start(@TempDir Path directory) throws Exception {
     north = new TransferFixture(directory);
     north.sendLimit.set(Optional.of(RATE));
+    north.sendLimit.charge(1); // The first turn must wait too.
   }
 
   @AfterEach
@@ -100,6 +101,23 @@ class SendLimitTest {
     assertThatThrownBy(() -> pull(north.client, north.ticket()))
         .isInstanceOfSatisfying(
             FailureException.class, e -> assertThat(e.code().isOutage()).isTrue());
+  }
+
+  @Test
+  void smallResponsesDoNotDelayTheTurnsOfOthers() throws Exception {
+    var check =
+        new BlockClient.RangeRequest(
+            BlockPortUrlPath.ofCheck(TransferFixture.SNAPSHOT, TransferFixture.SEGMENT, 0),
+            List.of(new ByteRange(0, 1)),
+            north.ticket());
+    for (int i = 0; i < 50; i++) {
+      north.client.pull(north.source, check, () -> {}).close();
+    }
+    north.limitNanos.addAndGet(Duration.ofMillis(1).toNanos());
+
+    try (SegmentResponseBody body = pull(north.client, north.ticket())) {
+      assertRead(body, 0, 1000);
+    }
   }
 
   @Test
