@@ -64,7 +64,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     List<Decision> checks = new ArrayList<>();
     Instant silence = engineTime().minus(EnginePolicy.SILENCE);
     liveness().silent(state(), region, listening, silence).stream()
-        .filter(this::mayTimeOut)
+        .filter(task -> mayTimeOut(task, listening))
         .forEach(task -> checks.add(check(task, this::fallenSilent)));
     Instant start = engineTime().minus(EnginePolicy.START_DEADLINE);
     if (listening.isBefore(start)) {
@@ -74,7 +74,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
       Instant lost =
           free ? start : liveness().newestStarted(region).minus(EnginePolicy.START_DEADLINE);
       liveness().notStarted(state(), region, lost).stream()
-          .filter(this::mayTimeOut)
+          .filter(task -> mayTimeOut(task, listening))
           .forEach(task -> checks.add(check(task, this::notStarted)));
     }
     return checks;
@@ -93,8 +93,10 @@ record TimeoutDecider(DecisionContext context) implements Decider {
             new AgentReportDecider(context).attemptFailed(task, FailureCode.INTERNAL, reason));
   }
 
-  private boolean mayTimeOut(AgentTask task) {
-    return isOver(task.phaseSince(), Backoff.TASK_TIMEOUT.after(task.dispatch()));
+  // The backoff spares a slow agent. After a gap in contact, the task was probably lost in a crash.
+  private boolean mayTimeOut(AgentTask task, Instant listening) {
+    return !task.phaseSince().isAfter(listening)
+        || isOver(task.phaseSince(), Backoff.TASK_TIMEOUT.after(task.dispatch()));
   }
 
   private void notStarted(AgentTask task) {

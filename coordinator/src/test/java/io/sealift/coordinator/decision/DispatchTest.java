@@ -223,6 +223,18 @@ class DispatchTest {
   }
 
   @Test
+  void aRepeatedTaskDoesNotBackOffAfterAGapInContact() {
+    cluster.accepted(ACME, new Command.SubmitCopy(copy("t", cluster.image(0), to(SOUTH))));
+    cluster.listen(Duration.ofSeconds(50), SOUTH, 1, 1);
+    assertThat(cluster.all(TaskMessage.PrepareTarget.class)).hasSize(4);
+
+    cluster.pass(Duration.ofSeconds(9));
+    cluster.listen(EnginePolicy.START_DEADLINE.plusSeconds(3), SOUTH, 1, 1);
+
+    assertThat(cluster.all(TaskMessage.PrepareTarget.class)).hasSize(5);
+  }
+
+  @Test
   void aRegionIsAbsentOnlyAfterAMinuteOfSilence() {
     cluster.agents(SOUTH, 1, 1);
 
