@@ -290,8 +290,10 @@ class SiteAloneIT {
       assertThat(withdrawal.succeeded().err()).contains("warning: site south");
     }
 
+    // After its start, a coordinator gives the sites 90 seconds to reconnect.
     Awaitility.await()
-        .atMost(ClusterClient.TIMEOUT)
+        .atMost(ClusterClient.TIMEOUT.plusSeconds(90))
+        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () -> assertThat(administrator.run("status").out()).contains("south is behind"));
     narrow.assertExports("web", second);

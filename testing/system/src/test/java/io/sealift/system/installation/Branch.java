@@ -177,8 +177,14 @@ final class Branch {
         .untilAsserted(
             () ->
                 assertThat(office.run("sealift status || true"))
-                    .contains("REGION")
+                    .containsPattern("(?m)^shop +1 ")
                     .doesNotContain("is behind", "its first agent", "is offline"));
+    // Status names a lag only after a minute, but this command warns of it at once.
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(office.run("sealift region set shop --max-offline none"))
+                    .doesNotContain("keeps its earlier"));
     awaitReady(shop, AGENT, SERVE);
   }
 

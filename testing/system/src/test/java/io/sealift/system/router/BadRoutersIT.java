@@ -137,10 +137,11 @@ class BadRoutersIT {
     routers.command("rule", SHOP, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
     routers.office("image copy mail --to shop");
 
+    // Other tests leave regions without agents, whose problems fill the short form of the status.
     Awaitility.await()
         .atMost(Routers.TIMEOUT)
         .pollInterval(Duration.ofSeconds(15))
-        .untilAsserted(() -> assertThat(routers.office("status || true")).contains(LOST));
+        .untilAsserted(() -> assertThat(routers.office("status --all || true")).contains(LOST));
   }
 
   @Test

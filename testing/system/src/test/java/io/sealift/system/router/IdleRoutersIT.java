@@ -42,7 +42,7 @@ class IdleRoutersIT {
 
       assertThat(routers.on(Routers.OFFICE, "sealift status --json || true"))
           .contains("problems")
-          .doesNotContain("NO_AGENT");
+          .doesNotContain("NO_AGENT", "RECONNECTING");
       routers.on(Routers.OFFICE, "time timeout 90 sealift image copy web --to forgetful --wait");
       assertThat(routers.log(FORGETFUL, "region-agent").substring(logged)).doesNotContain("WARN");
       // The rest of the 250 and 500 MB is for hourly reports and daily probes.
