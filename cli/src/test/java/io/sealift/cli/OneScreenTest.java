@@ -256,8 +256,8 @@ class OneScreenTest extends WithTransfers {
         .hasLineCount(3)
         .containsPattern("web:1 +succeeded +31 regions .* 31 jobs");
     assertThat(screen(0, "job list web --limit 1"))
-        .hasLineCount(2)
-        .contains("30 of 31 regions; shop-09", job);
+        .hasLineCount(4)
+        .contains("30 of 31 regions; shop-09", job, "archived after a day");
     assertThat(run("job list web:1").out()).hasLineCount(32).contains(SHOPS);
     assertThat(screen(0, "job list db")).contains("--state archived").doesNotContain("web");
     screen(2, "job list web:latest");

@@ -51,7 +51,10 @@ public final class JobApi {
   public static final ApiRoute<Empty, OperationJson> CANCEL_OPERATION =
       ApiRoute.post("/v1/operations/:operationId/cancel", OperationJson.class);
 
-  public record JobsJson(List<JobJson> jobs, int total) {}
+  /**
+   * @param notice says which jobs the list leaves out because of their age
+   */
+  public record JobsJson(List<JobJson> jobs, int total, Optional<String> notice) {}
 
   public record AcceptedJob(CopyJobId jobId, List<AcceptedTarget> targets) {}
 

@@ -20,6 +20,7 @@ final class ArchiveOffsetIndex {
   private final Map<String, Long> byId = new HashMap<>();
   private final NavigableSet<Long> offsets = new TreeSet<>();
   private final Set<String> ruleJobs = new LinkedHashSet<>();
+  private boolean hasForgotten;
 
   /** Adds a record. It replaces an older one, because a restore can archive a job again. */
   void put(String id, Long offset, boolean isRuleJob) {
@@ -31,6 +32,7 @@ final class ArchiveOffsetIndex {
     }
     if (ruleJobs.size() > MAX_RULE_JOBS) {
       remove(ruleJobs.iterator().next());
+      hasForgotten = true;
     }
   }
 
@@ -49,5 +51,12 @@ final class ArchiveOffsetIndex {
 
   int size() {
     return offsets.size();
+  }
+
+  Optional<String> omission() {
+    return hasForgotten
+        ? Optional.of(
+            "the archive shows only the newest " + MAX_RULE_JOBS + " successful jobs of rules")
+        : Optional.empty();
   }
 }

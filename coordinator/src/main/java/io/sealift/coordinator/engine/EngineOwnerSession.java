@@ -4,9 +4,11 @@ import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.EngineClock;
+import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.engine.Journal.ClaimResult;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.EngineGeneration;
@@ -83,6 +85,7 @@ final class EngineOwnerSession implements AutoCloseable {
     try {
       time = EngineClock.after(taken.state(), clock.instant(), System.nanoTime());
       direct(
+          false,
           changes -> {
             decider.startTerm(changes, taken.marked(), coordinatorId, clock.instant());
             decider.ownershipClaimed(changes, clock.instant());
@@ -144,11 +147,12 @@ final class EngineOwnerSession implements AutoCloseable {
   void recreated(TopicPartition partition) throws JournalAccessLostException {
     decided.remove(partition);
     if (partition.topic().equals(Topics.DIRECTIVES)) {
-      direct(changes -> {});
+      direct(true, changes -> {});
     }
   }
 
-  private void direct(Consumer<BatchChanges> first) throws JournalAccessLostException {
+  private void direct(boolean topicIsNew, Consumer<BatchChanges> first)
+      throws JournalAccessLostException {
     change(
         true,
         changes -> {
@@ -162,9 +166,12 @@ final class EngineOwnerSession implements AutoCloseable {
           }
           changes.appended();
           undirected.clear();
+          // Only after a loss can an agent hold a restriction that the journal does not know.
+          boolean all = topicIsNew || Restore.of(changes.state()).isPresent();
           changes.state().work().openTargets().stream()
               .map(TargetCopy::jobId)
               .distinct()
+              .filter(job -> all || !JobDirectiveFactory.isUnrestricted(changes.state(), job))
               .forEach(undirected::add);
           return true;
         });

@@ -127,6 +127,13 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     return new PageRequest.Slice<>(read(account, wanted), total);
   }
 
+  @Override
+  public Optional<String> omission(AccountId account) {
+    synchronized (places) {
+      return places(CopyJob.KIND, account).omission();
+    }
+  }
+
   private ArchiveOffsetIndex places(String kind, AccountId account) {
     return places.getOrDefault(kind + account + "/", new ArchiveOffsetIndex());
   }

@@ -253,6 +253,10 @@ public final class OutboxMessageFactory {
     for (CopyJobId jobId : jobs) {
       JobDirectiveFactory.of(changes.state(), jobId, roster, changes.time())
           .ifPresent(directives -> messages.add(control(directives)));
+      if (JobDirectiveFactory.isUnrestricted(changes.state(), jobId)) {
+        // The tombstone alone would not wake an attempt that waits for its old rate limit.
+        messages.add(tombstone(jobId.value()));
+      }
     }
   }
 

@@ -16,4 +16,7 @@ public interface JobArchive {
 
   /** Returns jobs of the account. The one that was archived last is first. */
   PageRequest.Slice<ArchivedJobOrOperation> jobs(AccountId account, PageRequest page);
+
+  /** Tells the user which jobs of the account can no longer be found. Empty if all can. */
+  Optional<String> omission(AccountId account);
 }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobJson;
@@ -40,7 +41,7 @@ public record JobLookup(
   public PageRequest.Slice<JobJson> jobs(AccountId account, JobQuery query) {
     Instant now = clock.instant();
     if (!query.wantsArchive()) {
-      return view.read(state -> jobs.jobs(state, account, query, now));
+      return jobs.jobs(view, account, query, now);
     }
     PageRequest.Slice<ArchivedJobOrOperation> found = archive.jobs(account, query.page());
     return new PageRequest.Slice<>(
@@ -48,9 +49,23 @@ public record JobLookup(
         found.total());
   }
 
+  /** Says which jobs are missing in the answer to this query, although a user may expect them. */
+  public Optional<String> notice(AccountId account, JobQuery query) {
+    return query.wantsArchive()
+        ? archive.omission(account)
+        : query
+            .name()
+            .map(
+                name ->
+                    "archived jobs are left out; a rule's successful copies are archived after a"
+                        + " day");
+  }
+
   private Optional<JobJson> json(ArchivedJobOrOperation work, AccountId account, Instant now) {
-    return jobs.jobs(work.asState(), account, JobQuery.ALL, now).shown().stream()
+    ClusterState state = work.asState();
+    return state.all(CopyJob.class, CopyJob.KIND).stream()
         .findFirst()
+        .flatMap(job -> jobs.job(state, account, job.jobId(), now))
         .map(job -> job.withArchived(Optional.of(true)).withDigest(work.digest()));
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.index.JobIndex;
+import io.sealift.coordinator.state.index.MergedList;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.JobState;
@@ -35,19 +36,6 @@ public record JobQuery(
     Optional<AccountId> account,
     Optional<Boolean> allAccounts,
     @JsonUnwrapped PageRequest page) {
-  /** All jobs that are not archived. */
-  static final JobQuery ALL =
-      new JobQuery(
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          new PageRequest(Optional.empty(), Optional.empty()));
-
   /** The state to filter jobs by. {@code ARCHIVED} selects archived jobs. */
   public enum State {
     RUNNING,
@@ -96,21 +84,28 @@ public record JobQuery(
     return isArchive(state);
   }
 
+  /** Whether the index alone cannot select the page. */
+  boolean needsScan() {
+    return region.isPresent()
+        || search.isPresent()
+        || name.isPresent()
+        || byVersion.orElse(false)
+        || wantsPaused();
+  }
+
   /**
-   * Returns the matching jobs, newest first. Filtering by region or search text scans all jobs of
-   * the account. The index counts paused jobs as running, so for {@code PAUSED} this returns all
-   * running jobs, and the caller must pick the paused ones.
+   * Returns the jobs of the wanted account and state, newest first. The index counts paused jobs as
+   * running, so for {@code PAUSED} this returns all running jobs.
    */
-  List<CopyJob> select(JobIndex index, AccountId caller) {
-    List<JobState> states =
-        wantsPaused()
-            ? List.of(JobState.RUNNING)
-            : Stream.of(JobState.values())
-                .filter(each -> state.isEmpty() || state.get().name().equals(each.name()))
-                .toList();
-    List<CopyJob> jobs =
-        owner(caller).map(id -> index.newest(id, states)).orElseGet(() -> index.newest(states));
-    return region.isEmpty() && search.isEmpty() ? jobs : jobs.stream().filter(this::wants).toList();
+  MergedList<CopyJob> select(JobIndex index, AccountId caller) {
+    List<JobState> states = Stream.of(JobState.values()).filter(this::wantsState).toList();
+    return owner(caller).map(id -> index.newest(id, states)).orElseGet(() -> index.newest(states));
+  }
+
+  boolean wantsState(JobState found) {
+    return wantsPaused()
+        ? found == JobState.RUNNING
+        : state.isEmpty() || state.get().name().equals(found.name());
   }
 
   boolean wantsVersion(VersionId id) {
@@ -118,7 +113,7 @@ public record JobQuery(
         && version.orElse(id.number()) == id.number();
   }
 
-  private boolean wants(CopyJob job) {
+  boolean wants(CopyJob job) {
     return (region.isEmpty()
             || region.equals(job.sourceRegion())
             || job.targets().contains(region.get()))

@@ -61,26 +61,68 @@ public final class JobReader {
     this.queueAge = queueAge;
   }
 
-  /** Returns the matching jobs of the account, newest first. */
+  /**
+   * Returns the matching jobs of the account, newest first. Filters and groups a snapshot of the
+   * index, so that the state's lock is held for only about 1,000 jobs at a time.
+   */
   public PageRequest.Slice<JobJson> jobs(
-      ClusterState state, AccountId account, JobQuery query, Instant now) {
-    List<CopyJob> found = query.select(state.jobs(), account);
-    if (query.wantsPaused()) {
-      found = found.stream().filter(job -> isPaused(state, job)).toList();
+      StateReader reader, AccountId account, JobQuery query, Instant now) {
+    if (!query.needsScan()) {
+      return query
+          .page()
+          .read(
+              reader,
+              state -> query.select(state.jobs(), account),
+              (state, job) -> entry(state, List.of(job), query, now),
+              job -> 1);
     }
-    if (query.name().isPresent()) {
-      // A renamed image's job is found under both names.
-      found =
-          found.stream()
-              .filter(
-                  job ->
-                      job.imageVersion().filter(query::wantsVersion).isPresent()
-                          || version(state, job).filter(query::wantsVersion).isPresent())
-              .toList();
+    List<CopyJob> all = reader.read(state -> query.select(state.jobs(), account).snapshot());
+    List<CopyJob> found = all.stream().filter(query::wants).toList();
+    if (query.wantsPaused() || query.name().isPresent()) {
+      found = filter(reader, found, query);
     }
-    return query.byVersion().orElse(false)
-        ? query.page().of(VersionJobs.group(found), group -> group.json(this, state, now))
-        : query.page().of(found, job -> json(state, job, now));
+    List<List<CopyJob>> entries =
+        query.byVersion().orElse(false)
+            ? VersionJobs.group(found)
+            : found.stream().map(List::of).toList();
+    return query
+        .page()
+        .read(
+            reader,
+            state -> entries,
+            (state, jobs) -> entry(state, jobs, query, now),
+            job -> job.group().map(JobJson.JobGroup::jobs).orElse(1));
+  }
+
+  private static List<CopyJob> filter(StateReader reader, List<CopyJob> jobs, JobQuery query) {
+    List<CopyJob> found = new ArrayList<>();
+    for (int from = 0; from < jobs.size(); from += PageRequest.MOST) {
+      List<CopyJob> part = jobs.subList(from, Math.min(jobs.size(), from + PageRequest.MOST));
+      found.addAll(
+          reader.read(state -> part.stream().filter(job -> matches(state, job, query)).toList()));
+    }
+    return found;
+  }
+
+  private static boolean matches(ClusterState state, CopyJob job, JobQuery query) {
+    // A renamed image's job is found under both names.
+    return (!query.wantsPaused() || isPaused(state, job))
+        && (query.name().isEmpty()
+            || job.imageVersion().filter(query::wantsVersion).isPresent()
+            || version(state, job).filter(query::wantsVersion).isPresent());
+  }
+
+  /** Reads the jobs again, because they may have ended or been archived since their selection. */
+  private Optional<JobJson> entry(
+      ClusterState state, List<CopyJob> selected, JobQuery query, Instant now) {
+    List<CopyJob> jobs =
+        selected.stream()
+            .flatMap(job -> state.job(job.jobId()).stream())
+            .filter(job -> query.wantsState(job.state()))
+            .toList();
+    return jobs.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new VersionJobs(jobs).json(this, state, now));
   }
 
   TargetProgress progress(ClusterState state, TargetCopy target, Instant now) {

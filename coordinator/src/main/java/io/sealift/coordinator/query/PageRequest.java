@@ -17,7 +17,7 @@ import java.util.function.ToIntFunction;
  * @param limit 1 to 1000 items; by default, all
  */
 public record PageRequest(Optional<Integer> offset, Optional<Integer> limit) {
-  private static final int MOST = 1_000;
+  static final int MOST = 1_000;
 
   public PageRequest {
     if (offset.orElse(0) < 0) {

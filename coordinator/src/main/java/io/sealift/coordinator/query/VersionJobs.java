@@ -32,7 +32,7 @@ record VersionJobs(List<CopyJob> jobs) {
   /**
    * Groups jobs in one pass, and keeps their order. A repair stays alone, so that it is noticed.
    */
-  static List<VersionJobs> group(List<CopyJob> newestFirst) {
+  static List<List<CopyJob>> group(List<CopyJob> newestFirst) {
     Map<Object, List<CopyJob>> groups = new LinkedHashMap<>();
     for (CopyJob job : newestFirst) {
       Object key =
@@ -41,7 +41,7 @@ record VersionJobs(List<CopyJob> jobs) {
               : job.imageVersion().get();
       groups.computeIfAbsent(key, any -> new ArrayList<>()).add(job);
     }
-    return groups.values().stream().map(VersionJobs::new).toList();
+    return List.copyOf(groups.values());
   }
 
   JobJson json(JobReader reader, ClusterState state, Instant now) {

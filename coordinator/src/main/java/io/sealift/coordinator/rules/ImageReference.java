@@ -27,13 +27,26 @@ import java.util.regex.Pattern;
  *
  * @param number empty for the latest version; 0 if no version fits
  * @param image present if the user gave an id
+ * @param inScope the regions that a refusal may name
  */
-public record ImageReference(ImageVersions named, Optional<Integer> number, Optional<Image> image) {
+public record ImageReference(
+    ImageVersions named,
+    Optional<Integer> number,
+    Optional<Image> image,
+    Predicate<RegionId> inScope) {
 
   private static final Pattern ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
   private static final String FIELD = "imageId";
   private static final int MAX_DIGITS = 9;
   private static final int NAMED_VERSIONS = 12;
+
+  public ImageReference(ImageVersions named, Optional<Integer> number, Optional<Image> image) {
+    this(named, number, image, any -> true);
+  }
+
+  public ImageReference within(Predicate<RegionId> scope) {
+    return new ImageReference(named, number, image, scope);
+  }
 
   /**
    * Resolves an image's id or name. Empty if the caller sees no such image.
@@ -209,24 +222,18 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
    */
   public Image exactlyIn(RegionId region) {
     VersionId version = version().id();
-    return named
-        .in(version, region)
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusalReason.NOT_IN_REGION,
-                    FIELD,
-                    "region %s does not have %s; it is in: %s"
-                        .formatted(
-                            region,
-                            version,
-                            ShortList.of(
-                                named
-                                    .images(version)
-                                    .map(Image::region)
-                                    .sorted()
-                                    .distinct()
-                                    .toList()))));
+    return named.in(version, region).orElseThrow(() -> notIn(region, version));
+  }
+
+  private RefusedException notIn(RegionId region, VersionId version) {
+    List<RegionId> others =
+        named.images(version).map(Image::region).filter(inScope).sorted().distinct().toList();
+    return new RefusedException(
+        RefusalReason.NOT_IN_REGION,
+        FIELD,
+        "region %s does not have %s%s"
+            .formatted(
+                region, version, others.isEmpty() ? "" : "; it is in: " + ShortList.of(others)));
   }
 
   /**

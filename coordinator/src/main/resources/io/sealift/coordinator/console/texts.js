@@ -247,6 +247,8 @@ const texts = {
   'jobs.none.next': 'Copy an image to see its progress here.',
   'jobs.none.archived': 'Jobs move here 30 days after their end, and the successful copies of rules after one day.',
   'jobs.show': 'Show jobs',
+  'jobs.omitted': 'The oldest successful copies of rules are no longer shown.',
+  'jobs.unarchived': 'Archived jobs are left out. The successful copies of rules are archived after one day.',
   'jobs.of': 'Jobs of {name}',
   'jobs.count': '{n} jobs',
   'jobs.open': '{done} of {total} done.',

@@ -112,4 +112,15 @@ final class ArchivedWorkTest {
     assertThat(operation.path("result").asText()).isEqualTo("all blocks are intact");
     assertThat(api.get(ApiFixture.BOB_KEY, "/v1/operations/j-check").status()).isEqualTo(404);
   }
+
+  @Test
+  void answersSayWhichJobsTheyLeaveOut() throws Exception {
+    assertThat(api.get("/v1/jobs?name=web&version=7").text()).contains("archived after a day");
+    assertThat(api.get("/v1/jobs?state=ARCHIVED").json().has("notice")).isFalse();
+
+    api.archive.omission = Optional.of("only the newest");
+
+    assertThat(api.get("/v1/jobs?state=ARCHIVED").text()).contains("only the newest");
+    assertThat(api.get("/v1/jobs/j-gone").message()).endsWith("j-gone; only the newest");
+  }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** An archive in memory. The first record is the newest. */
 final class FakeArchive implements JobArchive {
   final List<ArchivedJobOrOperation> records = new CopyOnWriteArrayList<>();
+  volatile Optional<String> omission = Optional.empty();
 
   @Override
   public Optional<ArchivedJobOrOperation> find(String kind, AccountId account, CopyJobId id) {
@@ -30,5 +31,10 @@ final class FakeArchive implements JobArchive {
     return new PageRequest.Slice<>(
         jobs.stream().skip(page.offset().orElse(0)).limit(page.limit().orElse(100)).toList(),
         jobs.size());
+  }
+
+  @Override
+  public Optional<String> omission(AccountId account) {
+    return omission;
   }
 }

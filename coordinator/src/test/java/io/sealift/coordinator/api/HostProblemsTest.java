@@ -238,4 +238,16 @@ final class HostProblemsTest extends ProblemsFixture {
     assertThat(api.get(ALICE_KEY, "/v1/names").json().findValue("reportedAt").asText())
         .isEqualTo(api.now.toString());
   }
+
+  @Test
+  void aRefusalNamesNoRegionOutsideTheScopeOfAKey() throws Exception {
+    AccessKey key = scoped(KeyPermission.PULL, WEST, "web");
+    Image older = api.cluster.image("far", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.put(older.withVersion(WEB.version(1)).withRegion(WEST));
+
+    for (String query : List.of("web:2", "web:2&region=west")) {
+      assertThat(api.get(key, "/v1/lookup?image=" + query).message())
+          .endsWith("region west does not have web:2");
+    }
+  }
 }

@@ -11,6 +11,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.DataKeyId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.KeyDescription;
@@ -68,5 +69,14 @@ class KeyDirectivesTest {
         .singleElement()
         .isInstanceOfSatisfying(
             DirectiveMessage.KeyRingAccepted.class, ring -> assertThat(ring.needsVault()).isTrue());
+
+    changes.appended();
+    changes.put(
+        cluster
+            .state
+            .snapshot(disk.snapshotId())
+            .orElseThrow()
+            .withSnapshotId(new SnapshotId("s-second")));
+    assertThat(KeyDirectiveFactory.changed(changes)).as("all sites would read it").isEmpty();
   }
 }

@@ -280,6 +280,26 @@ class EngineOwnerSessionTest {
     assertThat(directives()).isEqualTo(jobs);
   }
 
+  @Test
+  void aTakeoverRepeatsOnlyDirectivesThatRestrictAJob() throws Exception {
+    TargetCopy running = target(2).withState(new TargetState.Preflight(Instant.EPOCH));
+    for (Entity entity : List.of(job(1), target(1), job(2), running)) {
+      journal.state.apply(entity.key(), entity);
+    }
+    claim();
+    step();
+    assertThat(directives()).isOne();
+
+    ownership.recreated(new TopicPartition(Topics.DIRECTIVES, 0));
+    step();
+    assertThat(journal.messages)
+        .filteredOn(
+            message -> message.topic().equals(Topics.DIRECTIVES) && message.key().equals("j-2"))
+        .as("a directive that restricts nothing, and its tombstone")
+        .map(message -> message.value() == null)
+        .containsExactly(false, true);
+  }
+
   private long directives() {
     return journal.messages.stream()
         .filter(message -> message.topic().equals(Topics.DIRECTIVES))

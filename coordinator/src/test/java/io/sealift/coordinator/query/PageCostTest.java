@@ -141,7 +141,7 @@ class PageCostTest {
     JobQuery query =
         new JobQuery(empty(), empty(), empty(), empty(), empty(), empty(), empty(), empty(), PAGE);
 
-    assertThat(cheap(() -> jobs.jobs(state, ALICE, query, NOON), MANY))
+    assertThat(cheap(() -> jobs.jobs(new TestStateReader(state), ALICE, query, NOON), MANY))
         .extracting(job -> job.jobId().value())
         .containsExactly("j-19996", "j-19997", "j-19994");
   }
@@ -160,9 +160,41 @@ class PageCostTest {
             empty(),
             PAGE);
 
-    assertThat(cheap(() -> jobs.jobs(state, ALICE, query, NOON), MANY / 2))
+    assertThat(cheap(() -> jobs.jobs(new TestStateReader(state), ALICE, query, NOON), MANY / 2))
         .extracting(job -> job.jobId().value())
         .containsExactly("j-19995", "j-19993", "j-19991");
+  }
+
+  private static JobQuery byVersion(Optional<String> name) {
+    return new JobQuery(
+        empty(), empty(), empty(), name, empty(), Optional.of(true), empty(), empty(), PAGE);
+  }
+
+  @Test
+  void jobsAreGroupedAndFilteredInShortReads() {
+    IntStream.range(0, MANY).forEach(this::add);
+    for (JobQuery query : List.of(byVersion(empty()), byVersion(Optional.of("web")))) {
+      TestStateReader reader = new TestStateReader(state);
+      long all =
+          bytesOf(
+              () -> {
+                reader.reads.clear();
+                return jobs.jobs(reader, ALICE, query, NOON);
+              });
+
+      assertThat(reader.reads).allSatisfy(bytes -> assertThat(bytes).isLessThan(all / 10));
+    }
+  }
+
+  @Test
+  void aJobThatIsArchivedBetweenTwoReadsIsLeftOut() {
+    IntStream.range(0, 6).forEach(this::add);
+    TestStateReader reader = new TestStateReader(state);
+    reader.betweenReads = () -> state.apply(CopyJob.KIND + "j-3", null);
+
+    assertThat(jobs.jobs(reader, ALICE, byVersion(empty()), NOON).shown())
+        .extracting(job -> job.jobId().value())
+        .containsExactly("j-2", "j-0");
   }
 
   @Test

@@ -91,10 +91,8 @@ public final class ResourceListCommand extends ClientCommand {
   }
 
   private void pointToHiddenJobs(List<JobJson> jobs, boolean hasName) {
-    if (jobs.isEmpty() && hasName) {
-      note(
-          "for jobs that have ended earlier: "
-              + program().command("job list", "--state", "archived"));
+    if (hasName) {
+      note("for archived jobs: " + program().command("job list", "--state", "archived"));
     }
     jobs.stream()
         .filter(job -> job.group().isPresent())
@@ -145,6 +143,7 @@ public final class ResourceListCommand extends ClientCommand {
             .map(row -> columns.stream().map(column -> column.text(row)).toList())
             .toList());
     if (answer instanceof JobsJson jobs) {
+      jobs.notice().ifPresent(this::note);
       pointToHiddenJobs(jobs.jobs(), query.containsKey(NAME));
     }
   }
@@ -173,7 +172,7 @@ public final class ResourceListCommand extends ClientCommand {
       }
       newer = added;
     }
-    return wanted > ARCHIVE_PAGE ? new JobsJson(jobs, first.total()) : first;
+    return wanted > ARCHIVE_PAGE ? new JobsJson(jobs, first.total(), first.notice()) : first;
   }
 
   private static String constant(String words) {

@@ -341,6 +341,7 @@ public record ImageNamesResource(ImageNameReader names) {
                         .map(scope -> new ImageNameScopeFilter(scope).shows(found.named()))
                         .orElse(true)
                     && found.image().map(caller::covers).orElse(true))
+        .map(found -> found.within(caller::covers))
         .orElseThrow(() -> AccountScopedLookup.noImage(text));
   }
 

@@ -67,7 +67,8 @@ public record JobsResource(
     JobQuery query = call.query(JobQuery.class);
     call.requireListAccess(query.allAccounts());
     PageRequest.Slice<JobJson> found = jobs.jobs(call.account(), query);
-    return Response.ok(new JobsJson(found.shown(), found.total()));
+    return Response.ok(
+        new JobsJson(found.shown(), found.total(), jobs.notice(call.account(), query)));
   }
 
   private CompletionStage<Response> getJob(RestCall call) {
@@ -84,9 +85,7 @@ public record JobsResource(
   /** Returns the history of a job's targets. */
   private Response showTimeline(RestCall call) {
     CopyJobId id = jobId(call);
-    return jobs.timeline(call.account(), id)
-        .map(Response::ok)
-        .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
+    return jobs.timeline(call.account(), id).map(Response::ok).orElseThrow(() -> noJob(call, id));
   }
 
   /**
@@ -170,7 +169,7 @@ public record JobsResource(
   private JobJson job(RestCall call, CopyJobId id) {
     return jobs.job(call.account(), id)
         .map(job -> inScope(call, job))
-        .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
+        .orElseThrow(() -> noJob(call, id));
   }
 
   /**
@@ -199,5 +198,10 @@ public record JobsResource(
           .remedy("see", "operation list");
     }
     return id;
+  }
+
+  private RefusedException noJob(RestCall call, CopyJobId id) {
+    String omission = jobs.archive().omission(call.account()).map(text -> "; " + text).orElse("");
+    return RefusedException.notFound(ID, "there is no " + id + omission);
   }
 }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * whole batch. Changes made after a {@link #savepoint} can be undone.
  */
 public final class BatchChanges {
-  private record Change(String key, Optional<Entity> before, Optional<Entity> after) {
+  private record Change(
+      String key, Optional<Entity> before, Optional<Entity> after, boolean endsTickets) {
     private static Set<AccessRight> rights(Optional<Entity> entity) {
       return entity.map(Entity::rights).orElse(Set.of());
     }
@@ -206,8 +207,14 @@ public final class BatchChanges {
   }
 
   private void apply(String key, Optional<Entity> after) {
-    log.add(new Change(key, state.find(key), after));
+    log.add(new Change(key, state.find(key), after, true));
     state.apply(key, after.orElse(null));
+  }
+
+  /** Removes an entity, but sends no directive that ends the tickets that depend on it. */
+  public void removeKeepingTickets(String key) {
+    log.add(new Change(key, state.find(key), Optional.empty(), false));
+    state.apply(key, null);
   }
 
   /** Writes the task to the journal, and publishes it to the agents. */
@@ -308,7 +315,9 @@ public final class BatchChanges {
     Map<AccessRight, RightStatus> last = new LinkedHashMap<>();
     renewed.forEach(right -> last.put(right, RightStatus.RESTORED));
     for (Change change : log) {
-      change.withdrawn().forEach(right -> last.put(right, RightStatus.WITHDRAWN));
+      if (change.endsTickets()) {
+        change.withdrawn().forEach(right -> last.put(right, RightStatus.WITHDRAWN));
+      }
       change.restored().forEach(right -> last.put(right, RightStatus.RESTORED));
     }
     return last;

@@ -10,12 +10,14 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.VaultProtectionIndex;
 import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ public final class KeyDirectiveFactory {
         changes.before(BatchChanges.Savepoint.START, KeyRingRecord.class);
     Set<RegionKey> keys = new LinkedHashSet<>();
     Set<KeyRingRecord> rings = new LinkedHashSet<>();
+    Map<RegionId, Integer> written = new HashMap<>();
     changes
         .records()
         .forEach(
@@ -64,7 +67,12 @@ public final class KeyDirectiveFactory {
                 }
               } else if (entity.orElse(null) instanceof Snapshot disk
                   && VaultProtectionIndex.needsVault(disk)) {
-                rings.add(KeyRingRecord.of(state, disk.region()));
+                // If the region has a protected disk outside this batch, needsVault was and stays
+                // true.
+                if (written.merge(disk.region(), 1, Integer::sum)
+                    >= state.protection().protectedSnapshots(disk.region())) {
+                  rings.add(KeyRingRecord.of(state, disk.region()));
+                }
               }
             });
     return of(state, keys, rings);

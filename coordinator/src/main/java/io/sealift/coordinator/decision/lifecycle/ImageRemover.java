@@ -8,22 +8,43 @@ import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Removes images from the journal. The caller must first validate the deletion with {@link
  * DeletionValidator}.
  */
 public record ImageRemover(DecisionContext context) implements Decider {
+  /**
+   * Deletes an image that its rule no longer keeps. If all its disks go with it, tickets become
+   * useless without a directive. That spares each site a record about every other site's image.
+   */
+  public void expire(Image image) {
+    boolean leavesNothing =
+        image.status() == ImageStatus.AVAILABLE
+            && DeletionValidator.snapshotsOnlyOf(state(), image).containsAll(image.snapshots());
+    delete(
+        image,
+        CatalogCommand.SnapshotRetention.DELETE,
+        leavesNothing ? changes()::removeKeepingTickets : changes()::remove);
+  }
+
   public void delete(Image image, CatalogCommand.SnapshotRetention snapshots) {
+    delete(image, snapshots, changes()::remove);
+  }
+
+  private void delete(
+      Image image, CatalogCommand.SnapshotRetention snapshots, Consumer<String> remove) {
     List<SnapshotId> unused =
         snapshots == CatalogCommand.SnapshotRetention.DELETE
             ? DeletionValidator.snapshotsOnlyOf(state(), image)
             : List.of();
     // Remove the image before its snapshots, because the event about the deleted version needs the
     // digests of the snapshots.
-    forget(image.imageId());
+    forget(image.imageId(), remove);
     unused.forEach(id -> lifecycle().discard(image.region(), id));
   }
 
@@ -32,10 +53,14 @@ public record ImageRemover(DecisionContext context) implements Decider {
    * Its snapshots stay.
    */
   void forget(ImageId imageId) {
+    forget(imageId, changes()::remove);
+  }
+
+  private void forget(ImageId imageId, Consumer<String> remove) {
     Optional<Image> image = state().image(imageId);
     Hold.on(state(), imageId).forEach(new HoldDecider(context)::end);
     new ShareDecider(context).endAll(imageId);
-    changes().remove(Image.KIND + imageId);
+    remove.accept(Image.KIND + imageId);
     changes().remove(ExtendedImageAttributes.KIND + imageId);
 
     image.ifPresent(ledger()::imageRemoved);

@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,9 +47,18 @@ public final class JobDirectiveFactory {
   /**
    * Returns the jobs and operations with directives that agents no longer need. That is the case
    * once the batch removes a job's request token or archives a cancelled operation: by then, none
-   * of their tasks is left in Kafka.
+   * of their tasks is left in Kafka. A rule's successful job without a rate limit has none left,
+   * because directives that restrict nothing are removed at once.
    */
   public static List<CopyJobId> expired(BatchChanges changes) {
+    Set<CopyJobId> withoutDirectives =
+        changes
+            .removed()
+            .filter(CopyJob.class::isInstance)
+            .map(CopyJob.class::cast)
+            .filter(job -> job.succeededForRule() && job.maxBytesPerSecond().isEmpty())
+            .map(CopyJob::jobId)
+            .collect(Collectors.toSet());
     return changes
         .removed()
         .flatMap(
@@ -60,8 +71,23 @@ public final class JobDirectiveFactory {
                   ? Stream.of(operation.operationId())
                   : Stream.empty();
             })
+        .filter(id -> !withoutDirectives.contains(id))
         .distinct()
         .toList();
+  }
+
+  /**
+   * Whether the job has no rate limit and no stopped target, as agents assume without a directive.
+   */
+  public static boolean isUnrestricted(ClusterState state, CopyJobId jobId) {
+    return state
+        .job(jobId)
+        .filter(job -> job.maxBytesPerSecond().isEmpty())
+        .filter(
+            job ->
+                state.targets(job).stream()
+                    .allMatch(target -> directive(target.state()) == TargetDirective.State.RUN))
+        .isPresent();
   }
 
   private static Optional<DirectiveMessage.JobDirectives> ofOperation(

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.version;
 
-import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemover;
@@ -284,9 +283,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
         .filter(image -> RetainedVersions.protection(named, image).isEmpty())
         .limit(DELETED_AT_ONCE)
         .toList()
-        .forEach(
-            image ->
-                new ImageRemover(context).delete(image, CatalogCommand.SnapshotRetention.DELETE));
+        .forEach(new ImageRemover(context)::expire);
     return due.isEmpty() ? pauses.stream().min(Comparator.naturalOrder()) : Optional.of(PAUSE);
   }
 }

@@ -7,7 +7,6 @@ import io.sealift.protocol.api.JobState;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,7 @@ public final class JobIndex {
    * Returns the account's jobs in these states, newest first. The list is valid only until the
    * state changes.
    */
-  public List<CopyJob> newest(AccountId account, Collection<JobState> states) {
+  public MergedList<CopyJob> newest(AccountId account, Collection<JobState> states) {
     return new MergedList<>(
         states.stream()
             .flatMap(state -> Stream.ofNullable(groups.get(new Group(account, state))))
@@ -54,7 +53,7 @@ public final class JobIndex {
   }
 
   /** Returns the jobs of all accounts in these states, newest first. */
-  public List<CopyJob> newest(Collection<JobState> states) {
+  public MergedList<CopyJob> newest(Collection<JobState> states) {
     return new MergedList<>(
         groups.entrySet().stream()
             .filter(group -> states.contains(group.getKey().state()))

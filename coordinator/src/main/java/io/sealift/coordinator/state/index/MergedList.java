@@ -20,12 +20,21 @@ public final class MergedList<T> extends AbstractList<T> {
   private final List<T> merged = new ArrayList<>();
   private final PriorityQueue<Head<T>> heads;
   private final int size;
+  private final List<? extends Collection<T>> parts;
+  private final Comparator<T> order;
 
   /** Creates the merged list. Each of the {@code parts} must already be sorted by {@code order}. */
   public MergedList(List<? extends Collection<T>> parts, Comparator<T> order) {
+    this.parts = parts;
+    this.order = order;
     heads = new PriorityQueue<>(Comparator.comparing(Head::item, order));
     size = parts.stream().mapToInt(Collection::size).sum();
     parts.forEach(part -> advance(part.iterator()));
+  }
+
+  /** Returns a list that stays valid. This copies the references, but merges nothing yet. */
+  public List<T> snapshot() {
+    return new MergedList<>(parts.stream().map(part -> new ArrayList<T>(part)).toList(), order);
   }
 
   private void advance(Iterator<T> part) {

@@ -95,7 +95,11 @@ public final class VaultProtectionIndex {
   }
 
   public boolean dependsOnVault(RegionId region) {
-    return snapshotsUnderVault.getOrDefault(region, 0L) > 0;
+    return protectedSnapshots(region) > 0;
+  }
+
+  public long protectedSnapshots(RegionId region) {
+    return snapshotsUnderVault.getOrDefault(region, 0L);
   }
 
   /** Counts the images of these accounts that have a disk without Vault's protection. */

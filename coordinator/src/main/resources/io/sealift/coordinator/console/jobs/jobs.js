@@ -62,6 +62,7 @@ export function Jobs({ view, session, mayChange, narrow }) {
         onChoose=${(chosen) => narrow({ state: chosen, offset: '' })} />
       ${session.role === 'ADMINISTRATOR' && html`<${Choice} id="jobs-account" label=${t('accounts.account')} value=${archived && account === session.accountId ? '' : account} options=${accounts} onChoose=${(chosen) => narrow({ account: chosen, offset: '' })} />`}
       ${!archived && html`<${RegionChoice} view=${view} narrow=${narrow} />`}</div>
+    ${answer && answer.notice && html`<p class="hint">${archived ? t('jobs.omitted') : t('jobs.unarchived')}</p>`}
     ${!answer && !found.failure && html`<${Loading} />`}
     ${answer && answer.jobs.length === 0 && html`<${Empty} title=${t('jobs.none')}><p>${archived ? t('jobs.none.archived') : html`${t(mayChange ? 'jobs.none.next' : 'none.viewer')} <a href=${address('images')}>${t('nav.images')}</a>`}</p><//>`}
     ${answer && answer.jobs.length > 0 && html`<${Table} caption=${t('nav.jobs')} columns=${columns(answer.jobs.some((job) => job.account !== session.accountId))} rows=${answer.jobs} busy=${found.busy} below=${exceptionsOf} rowKey=${(job) => job.jobId} />`}
