@@ -70,7 +70,7 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
   private Map<String, Object> warn(List<LaggingSite> behind, String consequence) {
     if (ShortList.isLong(behind)) {
       notes.warn(
-          "each of %d sites %s: %s; 'status' lists them until they have caught up"
+          "each of %d sites %s: %s; 'status' lists those that stay behind"
               .formatted(
                   behind.size(),
                   consequence,
@@ -78,7 +78,7 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
     } else {
       for (LaggingSite site : behind) {
         notes.warn(
-            "site %s %s, because %s; 'status' lists the site until it has caught up"
+            "site %s %s, because %s; 'status' lists the site if it stays behind"
                 .formatted(site.region(), consequence, site.reason()));
       }
     }

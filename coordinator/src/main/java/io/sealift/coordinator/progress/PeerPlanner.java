@@ -31,10 +31,15 @@ public final class PeerPlanner {
   public synchronized PeerPlan plan(ClusterState state, Instant now) {
     for (TargetCopy copy : state.work().openTargets()) {
       if (copy.needsLink()) {
-        copy.snapshots().stream()
-            .flatMap(id -> state.snapshot(id).flatMap(Snapshot::source).stream())
-            .filter(source -> !source.region().equals(copy.region()))
-            .forEach(source -> lastUsed.put(new Link(source.region(), copy.region()), now));
+        List<RegionId> sources =
+            copy.snapshots().stream()
+                .flatMap(id -> state.snapshot(id).flatMap(Snapshot::source).stream())
+                .map(source -> source.region())
+                .filter(source -> !source.equals(copy.region()))
+                .toList();
+        for (RegionId source : sources) {
+          lastUsed.put(new Link(source, copy.region()), now);
+        }
       }
     }
     Set<RegionId> regions = state.regions();
