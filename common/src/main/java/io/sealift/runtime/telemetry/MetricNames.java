@@ -234,10 +234,7 @@ public final class MetricNames {
       meaning = "Linked disks of VMs that hold an image.")
   public static final String HOLDS = "sealift.holds";
 
-  @MetricDescription(
-      kind = GAUGE,
-      tags = "region",
-      meaning = "Probed regions that it cannot reach.")
+  @MetricDescription(kind = GAUGE, tags = "region", meaning = "Its probed links that are closed.")
   public static final String LINKS_CLOSED = "sealift.links.closed";
 
   @MetricDescription(
