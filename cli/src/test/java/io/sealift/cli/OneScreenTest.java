@@ -117,7 +117,7 @@ class OneScreenTest extends WithTransfers {
 
     assertThat(
             screen(0, "image import %s --region north --wait".formatted(disk("web.raw", BLOCK, 0))))
-        .contains("offline", "web:2 is released: 31 of 31 regions");
+        .contains("not connected", "web:2 is released: 31 of 31 regions");
     assertThat(versions).containsOnly(1);
   }
 
