@@ -21,7 +21,8 @@ import java.util.UUID;
 /**
  * Replaces whole files: a reader sees either the old or the new content. On return, the new content
  * survives a power cut. If writing fails, the old content stays. A file must have only one writer
- * at a time. Root gets an {@link UntrustedPathException} in a directory of another user.
+ * at a time, except with {@link #writeShared}. Root gets an {@link UntrustedPathException} in a
+ * directory of another user.
  */
 public final class AtomicFile {
   /** Only the owner may read and write. */
@@ -50,6 +51,19 @@ public final class AtomicFile {
 
   public static void writePrivate(Path file, String text) throws IOException {
     write(file, PRIVATE, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Replaces a private file that several processes may write at once. The last writer wins. */
+  public static void writeShared(Path file, byte[] bytes) throws IOException {
+    // With the usual temporary name, one process could publish the unfinished file of another.
+    Path temporary = file.resolveSibling("." + UUID.randomUUID());
+    try {
+      writePrivate(temporary, bytes);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      Directories.sync(Directories.of(file));
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
   }
 
   public static void writePublic(Path file, String text) throws IOException {

@@ -6,12 +6,9 @@ import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UnknownFieldPreserver;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * A small JSON file with one value, which only its owner may read. A write is atomic and durable.
@@ -179,15 +176,7 @@ public final class StateFile<T> {
       return;
     }
     Directories.createMissingPrivate(Directories.of(path));
-    // Processes share this file, and would collide on AtomicFile's fixed temporary name.
-    Path temporary = path.resolveSibling("." + UUID.randomUUID());
-    try {
-      AtomicFile.writePrivate(temporary, json);
-      Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-      Directories.sync(Directories.of(path));
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    AtomicFile.writeShared(path, json);
   }
 
   private record PeerCodec<T>(Class<T> type) implements Codec<T> {

@@ -85,7 +85,9 @@ public final class JournalHighWaterMark {
   private void save() {
     String second = position.equals(JournalPosition.START) ? "" : position.text() + "\n";
     try {
-      AtomicFile.writePrivate(file, JournalCodec.text(newest) + "\n" + second);
+      // The coordinators of the Compose cluster share their directory.
+      AtomicFile.writeShared(
+          file, (JournalCodec.text(newest) + "\n" + second).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       // Only warn, because the journal is intact. The only risk is that, after a restart, this
       // coordinator cannot detect lost journal records.

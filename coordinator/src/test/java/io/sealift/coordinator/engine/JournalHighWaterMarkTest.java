@@ -79,4 +79,14 @@ class JournalHighWaterMarkTest {
     JournalHighWaterMark.open(file).recordPosition(new JournalHistory(restored, List.of()));
     assertThat(JournalHighWaterMark.open(file).position()).isEqualTo(restored);
   }
+
+  @Test
+  void aCoordinatorLeavesTheUnfinishedFileOfAnotherAlone() throws Exception {
+    Path unfinished = Files.writeString(directory.resolve("journal.generation.new"), "1");
+
+    JournalHighWaterMark.open(file).recordGeneration(new EngineGeneration(7));
+
+    assertThat(unfinished).hasContent("1");
+    assertThat(JournalHighWaterMark.open(file).newest()).isEqualTo(new EngineGeneration(7));
+  }
 }
