@@ -4,8 +4,14 @@ import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.KnownSitesCache;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
+import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.SitesJson.SiteJson;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +23,11 @@ import java.util.function.Predicate;
  * succeeded.
  */
 public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
+
+  /**
+   * After an outage, TCP can take this long to resume the connection that carries a site's view.
+   */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(1);
 
   /**
    * A site that has not applied a change yet, as listed under {@code sitesBehind} in the {@code
@@ -33,6 +44,45 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
   }
 
   /**
+   * Waits up to a minute until the sites that have a version also know of its release, and warns
+   * about those that do not. A site that has just returned can finish its copy before that.
+   *
+   * @return the fields about lagging sites for the command's {@code --json} output
+   */
+  public Map<String, Object> awaitRelease(String name, VersionJson version)
+      throws InterruptedException {
+    List<RegionId> unconfirmed =
+        version.regions().stream()
+            .filter(copy -> copy.state().is(ImageStatus.AVAILABLE))
+            .map(VersionCopy::region)
+            .toList();
+    for (RetryLoop retries = new RetryLoop(Backoff.POLL, CATCH_UP_TIMEOUT); ; retries.pause()) {
+      Optional<List<SiteJson>> all = applied();
+      if (all.isEmpty()) {
+        return Map.of("sitesUnknown", true);
+      }
+      List<SiteJson> behind = lagging(all.get(), unconfirmed::contains);
+      if (retries.isOver() || behind.stream().noneMatch(site -> site.catchingUp().orElse(false))) {
+        return warn(reasons(behind), "may still serve an older version as " + name);
+      }
+      // Later changes can put a site behind again, but it then has this one.
+      unconfirmed = behind.stream().map(SiteJson::region).toList();
+    }
+  }
+
+  private static List<SiteJson> lagging(List<SiteJson> all, Predicate<RegionId> concerned) {
+    return all.stream()
+        .filter(site -> concerned.test(site.region()) && site.behind().isPresent())
+        .toList();
+  }
+
+  private static List<LaggingSite> reasons(List<SiteJson> behind) {
+    return behind.stream()
+        .map(site -> new LaggingSite(site.region(), site.behind().orElseThrow()))
+        .toList();
+  }
+
+  /**
    * Waits for the sites after a revocation or deletion, and warns about each affected site that has
    * not applied it. Returns the fields about lagging sites for the command's {@code --json} output.
    *
@@ -42,19 +92,7 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
   public Map<String, Object> warnOfLaggingSites(Predicate<RegionId> concerned, String consequence)
       throws InterruptedException {
     return applied()
-        .map(
-            all ->
-                warn(
-                    all.stream()
-                        .filter(site -> concerned.test(site.region()))
-                        .flatMap(
-                            site ->
-                                site
-                                    .behind()
-                                    .map(why -> new LaggingSite(site.region(), why))
-                                    .stream())
-                        .toList(),
-                    consequence))
+        .map(all -> warn(reasons(lagging(all, concerned)), consequence))
         .orElse(Map.of("sitesUnknown", true));
   }
 

@@ -65,7 +65,8 @@ class KnownSitesCacheTest {
   }
 
   private void login() {
-    sites("host").save(answer("old", new SiteJson(SOUTH, AGENTS, Optional.empty())));
+    sites("host")
+        .save(answer("old", new SiteJson(SOUTH, AGENTS, Optional.empty(), Optional.empty())));
   }
 
   private Path file() throws IOException {
@@ -95,7 +96,10 @@ class KnownSitesCacheTest {
   @Test
   void aSilentRegionKeepsItsAgentsAndKeys() {
     login();
-    sites("host").save(answer("new", new SiteJson(SOUTH, List.of(), Optional.of("no agent"))));
+    sites("host")
+        .save(
+            answer(
+                "new", new SiteJson(SOUTH, List.of(), Optional.of("no agent"), Optional.empty())));
 
     assertThat(saved()).containsExactly(new SavedSite(SOUTH, AGENTS, List.of("new", "old"), true));
   }
@@ -103,10 +107,12 @@ class KnownSitesCacheTest {
   @Test
   void anOldSigningKeyEndsWhenTheSiteHasCaughtUp() {
     login();
-    sites("host").save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.of("slow"))));
+    sites("host")
+        .save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.of("slow"), Optional.empty())));
     assertThat(saved().get(0).signingKeys()).containsExactly("new", "old");
 
-    sites("host").save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.empty())));
+    sites("host")
+        .save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.empty(), Optional.empty())));
     assertThat(saved().get(0).signingKeys()).containsExactly("new");
   }
 

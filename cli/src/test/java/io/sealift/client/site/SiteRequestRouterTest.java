@@ -112,6 +112,7 @@ class SiteRequestRouterTest {
         Stream.of(ports)
             .map(port -> new SiteAgentJson(new Endpoint("127.0.0.1", port), key, Optional.empty()))
             .toList(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -223,7 +224,7 @@ class SiteRequestRouterTest {
         .save(
             KnownSitesCacheTest.answer(
                 SiteImageCatalogTest.COORDINATOR.verifier().encoded().get(0),
-                new SiteJson(SOUTH, List.of(saved), Optional.empty())));
+                new SiteJson(SOUTH, List.of(saved), Optional.empty(), Optional.empty())));
     environment.put("HTTPS_PROXY", "127.0.0.1:1");
 
     try {

@@ -22,8 +22,14 @@ public record SitesJson(
    *     hosts
    * @param behind why the site may still serve an older view: its hosts do not get new releases,
    *     and keep withdrawn rights. Absent if it has applied all changes
+   * @param catchingUp true if a connected agent has yet to confirm the changes, so that waiting
+   *     helps
    */
-  public record SiteJson(RegionId region, List<SiteAgentJson> agents, Optional<String> behind) {}
+  public record SiteJson(
+      RegionId region,
+      List<SiteAgentJson> agents,
+      Optional<String> behind,
+      Optional<Boolean> catchingUp) {}
 
   /**
    * An agent that answers hosts.

@@ -309,7 +309,9 @@ public final class ApiServer implements AutoCloseable {
 
   private static String reason(Exception problem) {
     Throwable cause = problem.getCause() == null ? problem : problem.getCause();
-    return String.valueOf(cause.getMessage());
+    return cause instanceof TimeoutException
+        ? "not ready within %d s; is this machine overloaded?".formatted(START_SECONDS)
+        : String.valueOf(cause.getMessage());
   }
 
   @Override

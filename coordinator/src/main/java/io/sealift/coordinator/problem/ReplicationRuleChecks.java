@@ -95,9 +95,11 @@ record ReplicationRuleChecks(
                     : Optional.empty())
             .wordedBelow(
                 cause ->
-                    cause.code == ProblemCode.NO_AGENT
-                        ? Optional.of(version + " waits for it")
-                        : Optional.empty())
+                    switch (cause.code) {
+                      case NO_AGENT -> Optional.of(version + " waits for it");
+                      case HEAD_OFFICE_CUT_OFF -> Optional.of(version + " waits for them");
+                      default -> Optional.empty();
+                    })
             .remedy(Remedy.of("to release it now", "image release", version, "--force"));
     late.keySet().forEach(region -> finding.causedBy(whyLate(version, region, copies)));
     return Optional.of(finding);

@@ -251,7 +251,8 @@ public final class ViewSyncTracker {
                     new SiteAgentJson(
                         report.controlEndpoint(), report.publicKey(), report.others()))
             .toList(),
-        behind(region, now).map(SiteLag::reason));
+        behind(region, now).map(SiteLag::reason),
+        isAwaited(region, now) ? Optional.of(true) : Optional.empty());
   }
 
   /**

@@ -135,14 +135,17 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       result = importFile(client, origin, request);
     }
     Map<String, Object> release = Map.of();
+    Map<String, Object> laggingSites = Map.of();
     try {
       if (wait) {
         VersionJson version = awaitRelease(client, result);
         release = Map.of("state", version.state(), "regions", version.regions());
+        laggingSites = sites().awaitRelease(result.name(), version);
+      } else {
+        sites().await();
       }
-      sites().await();
     } finally {
-      printout.result(result, release);
+      printout.result(result, release, laggingSites);
     }
   }
 

@@ -175,7 +175,11 @@ record VersionReleaseWatcher(
   private void printReasons(List<VersionCopy> copies) {
     Map<String, List<RegionId>> regions = new LinkedHashMap<>();
     for (VersionCopy copy : copies) {
+      // Without the region's own name, the same cause at many sites makes one line.
       copy.reason()
+          .map(
+              reason ->
+                  reason.replaceAll("\\bregion " + copy.region() + "(?![\\w-])", "the region"))
           .ifPresent(
               reason ->
                   regions

@@ -76,7 +76,7 @@ public class VersionStateCommand extends ClientCommand {
             ? image.imageId().value()
             : ImageNameLookup.reference(client, version);
     NameJson named = client.call(route, new VersionChange(reference, force()));
-    printout.result(named, Map.of("version", image.version()), awaitSites(named));
+    printout.result(named, Map.of("version", image.version()), awaitSites(named, image.version()));
     boolean isOnlyAllowed =
         route.equals(VersionApi.RELEASE_VERSION)
             && named.versions().stream()
@@ -105,7 +105,7 @@ public class VersionStateCommand extends ClientCommand {
     }
   }
 
-  private Map<String, Object> awaitSites(NameJson named) throws InterruptedException {
+  private Map<String, Object> awaitSites(NameJson named, int number) throws InterruptedException {
     if (route.equals(VersionApi.ROLLBACK_VERSION) || route.equals(VersionApi.WITHDRAW_VERSION)) {
       return sites()
           .warnOfLaggingSites(
@@ -115,6 +115,11 @@ public class VersionStateCommand extends ClientCommand {
               "may still serve a withdrawn version as " + named.name());
     }
     if (route.equals(VersionApi.RELEASE_VERSION)) {
+      Optional<VersionJson> released =
+          named.versions().stream().filter(each -> each.version() == number).findFirst();
+      if (released.isPresent()) {
+        return sites().awaitRelease(named.name(), released.get());
+      }
       sites().await();
     }
     return Map.of();

@@ -86,8 +86,11 @@ final class FleetNetwork implements AutoCloseable {
     sites.put(name, new Site(host, address));
     router.shell("ip link add %s up type veth peer wan netns %s".formatted(name, host.id()));
     // Without segmentation offload, the counters include the headers of each packet.
+    // Each kernel has Reno, which slows down at a loss as Debian's default does. BBR does not, so
+    // the counters would include many packets that the uplink then drops.
     host.shell(
         """
+        echo reno >/proc/sys/net/ipv4/tcp_congestion_control
         ip link set lo up
         ip link set wan addrgenmode none gso_max_segs 1
         ip link set wan up

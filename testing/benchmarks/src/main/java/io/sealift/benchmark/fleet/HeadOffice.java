@@ -80,10 +80,12 @@ final class HeadOffice implements AutoCloseable {
         .reduce(Duration.ZERO, Duration::plus);
   }
 
-  /** The lines of all roles' logs with the level ERROR. */
+  /**
+   * The ERROR lines of Sealift's own roles. Kafka also uses this level when the machine is slow.
+   */
   List<String> errors() throws IOException {
     List<String> errors = new ArrayList<>();
-    for (String role : roles.keySet()) {
+    for (String role : List.of(COORDINATOR, AGENT)) {
       Files.readAllLines(log(role)).stream()
           .filter(line -> line.contains("ERROR "))
           .forEach(errors::add);
