@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.api.MemoryCoordinator;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,5 +144,36 @@ class SitesBehindTest extends WithCoordinator {
     assertThat(
             json("region set north --max-send-rate none --send-during none").findValue("sendLimit"))
         .isNull();
+  }
+
+  @Test
+  void aReleaseWaitsForASiteThatCatchesUp() {
+    imported("web");
+    AtomicInteger requests = new AtomicInteger();
+    proxy.alter(
+        BARRIER,
+        answer -> {
+          if (requests.incrementAndGet() < 3) {
+            ((ObjectNode) answer.at("/sites/0"))
+                .put("behind", "it has just returned")
+                .put("catchingUp", true);
+          }
+        });
+
+    CliRun run = run("image release web:1 --json");
+
+    assertThat(run.json().get("sitesBehind")).isEmpty();
+    assertThat(requests).hasValue(3);
+  }
+
+  @Test
+  void aReleaseNamesASiteThatHasTheVersionButIsCutOff() {
+    imported("web");
+    cutLinks();
+
+    CliRun run = run("image release web:1 --json");
+
+    assertEnded(run, 0, "site north may still serve an older version as web, because its link");
+    assertThat(run.json().get("sitesBehind").findValuesAsText("region")).containsExactly("north");
   }
 }

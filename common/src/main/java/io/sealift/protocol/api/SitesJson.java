@@ -22,7 +22,7 @@ public record SitesJson(
    *     hosts
    * @param behind why the site may still serve an older view: its hosts do not get new releases,
    *     and keep withdrawn rights. Absent if it has applied all changes
-   * @param catchingUp true if a connected agent has yet to confirm the changes, so that waiting
+   * @param catchingUp true if the changes are on their way to a connected agent, so that waiting
    *     helps
    */
   public record SiteJson(

@@ -242,6 +242,7 @@ public final class ViewSyncTracker {
   }
 
   public synchronized SiteJson site(RegionId region, Instant now) {
+    boolean isComputing = behindWanted(region, now).isEmpty() && behind(region, now).isPresent();
     return new SiteJson(
         region,
         serving(region, now).stream()
@@ -252,7 +253,7 @@ public final class ViewSyncTracker {
                         report.controlEndpoint(), report.publicKey(), report.others()))
             .toList(),
         behind(region, now).map(SiteLag::reason),
-        isAwaited(region, now) ? Optional.of(true) : Optional.empty());
+        isAwaited(region, now) || isComputing ? Optional.of(true) : Optional.empty());
   }
 
   /**

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -29,6 +30,7 @@ import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.ProgramJson;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
@@ -186,7 +188,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
           ruled.flatMap(
               rule ->
                   wanting.contains(region)
-                      ? waiting(rule.copies(), id, region)
+                      ? waiting(rule.copies(), id, region, now)
                       : image
                           .filter(found -> !found.isBeingCreated())
                           .flatMap(found -> retention(rule.kept(), found))
@@ -264,10 +266,17 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   }
 
   /** Returns why the rule has not started a copy. */
-  private static Optional<Blocked> waiting(
-      ReplicationPlanner copies, VersionId version, RegionId region) {
+  private Optional<Blocked> waiting(
+      ReplicationPlanner copies, VersionId version, RegionId region, Instant now) {
     ReplicationPlanner.ReplicaStatus step = copies.status(version, region);
     Optional<Blocked> absence = copies.absence(version, region);
+    if (absence.isPresent()
+        && catalog.agents().contacts().of(region, now) == SiteContact.UNKNOWN
+        && RegionSettings.of(copies.named().state(), region).via().isEmpty()) {
+      // The sites fell silent together, so this one may well be online.
+      absence =
+          Optional.of(new Blocked(WaitingReasons.noAgent(catalog.agents(), region, now), false));
+    }
     if (step instanceof Blocked blocked) {
       return absence.isPresent()
               && !blocked.needsUser()
