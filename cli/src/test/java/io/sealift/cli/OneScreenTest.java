@@ -281,4 +281,13 @@ class OneScreenTest extends WithTransfers {
     assertThat(json("image list").toString()).contains("waitsFor").doesNotContain("shop-02");
     assertThat(run("job list web:1").err()).contains("may only pull");
   }
+
+  @Test
+  void theNotesOfTheImageListCountAbsentSites() {
+    replicated();
+    SHOPS.forEach(engine::stop);
+    imported("web");
+
+    assertThat(screen(0, "image list")).contains("and 25 more");
+  }
 }

@@ -5,8 +5,12 @@ import io.sealift.model.ShortList;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The progress of one region among many, which share one line. */
 public record RegionProgress(RegionId region, Stage stage, int percent) {
@@ -78,5 +82,26 @@ public record RegionProgress(RegionId region, Stage stage, int percent) {
           default -> Stage.WAITING;
         };
     return new RegionProgress(region, stage, percent);
+  }
+
+  /**
+   * Groups the regions by the reason and remedy of their copies. Leaves out copies without a
+   * reason.
+   */
+  public static Map<String, List<RegionId>> byReason(
+      List<VersionCopy> copies, CommandHintFormatter program) {
+    Map<String, List<RegionId>> regions = new LinkedHashMap<>();
+    for (VersionCopy copy : copies) {
+      // Without the region's own name, the same cause at many sites makes one line.
+      String ownName = "\\bregion " + copy.region() + "(?![\\w-])";
+      copy.reason()
+          .map(
+              reason ->
+                  ShortList.isLong(copies) ? reason.replaceAll(ownName, "the region") : reason)
+          .map(reason -> program.appendRemedy(reason, copy.remedy()))
+          .ifPresent(
+              text -> regions.computeIfAbsent(text, any -> new ArrayList<>()).add(copy.region()));
+    }
+    return regions;
   }
 }

@@ -151,7 +151,38 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
   private ProblemFinding lost(RegionId region, AccountId owner, List<Image> images) {
     String what = Plurals.of(images.size(), "lost image");
     Image first = images.get(0);
-    return owned(ProblemCode.IMAGES_LOST, region, owner, what, images).remedy(remedyFor(first));
+    ProblemFinding finding =
+        owned(ProblemCode.IMAGES_LOST, region, owner, what, images).remedy(remedyFor(first));
+    // A version that all regions have lost is one problem, of the first region.
+    images.stream()
+        .map(image -> regionsIfLostEverywhere(image).stream().findFirst())
+        .distinct()
+        .forEach(
+            place ->
+                finding.causedBy(
+                    place
+                        .map(
+                            it ->
+                                RootCauseAnalysis.in(it, ProblemCode.IMAGES_LOST)
+                                    .and(cause -> cause.isOwnedBy(owner)))
+                        .orElse(RootCauseAnalysis.NONE)));
+    return finding;
+  }
+
+  /**
+   * Returns the regions that have lost this image's version, or none if one can still supply it.
+   */
+  private List<RegionId> regionsIfLostEverywhere(Image lost) {
+    ImageVersions named = new ImageVersions(state, lost.version().nameId());
+    return named.images(lost.version()).anyMatch(named::isUsable)
+        ? List.of()
+        : named
+            .images(lost.version())
+            .filter(image -> image.status() == ImageStatus.LOST)
+            .map(Image::region)
+            .distinct()
+            .sorted()
+            .toList();
   }
 
   private Remedy remedyFor(Image lost) {
@@ -162,7 +193,12 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
           "no region has a usable copy; import its file as %s, or give it up"
               .formatted(lost.version()),
           "image delete",
-          lost.imageId());
+          regionsIfLostEverywhere(lost).size() > 1
+                  && named
+                      .images(lost.version())
+                      .allMatch(image -> image.status() == ImageStatus.LOST)
+              ? lost.version()
+              : lost.imageId());
     }
     return sources.stream().allMatch(source -> isLinkClosed.test(source.region(), lost.region()))
         ? Remedy.of(

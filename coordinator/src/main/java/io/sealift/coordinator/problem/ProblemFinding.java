@@ -130,6 +130,10 @@ final class ProblemFinding {
     return cutsOff && region.isEmpty();
   }
 
+  boolean isOwnedBy(AccountId account) {
+    return owner.equals(Optional.of(account));
+  }
+
   boolean isIn(RegionId where) {
     return region.equals(Optional.of(where));
   }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.progress;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.SiteContact;
@@ -49,6 +50,9 @@ public final class SiteContacts {
   /** The last time at which each site could not be heard, through no fault of its own. */
   private final Map<RegionId, Instant> excusedAt = new HashMap<>();
 
+  /** Stands in for the last heartbeats, which a restored head office has lost. */
+  private final Map<RegionId, Heard> restored = new HashMap<>();
+
   /** The sites that were not yet offline when the head office's link last worked. */
   private Set<RegionId> lastReached = Set.of();
 
@@ -75,6 +79,9 @@ public final class SiteContacts {
         .filter(
             id -> RegionStore.of(state, id).isPresent() && RegionAbsence.of(state, id).isEmpty())
         .forEach(id -> excusedAt.put(id, now));
+    excusedAt.keySet().stream()
+        .filter(id -> Restore.awaitsComparison(state, id))
+        .forEach(id -> restored.put(id, new Heard(id, now, now.plus(RETURN))));
   }
 
   /** Looks for outages that affect several sites. The other methods use the result. */
@@ -185,9 +192,11 @@ public final class SiteContacts {
         .map(
             last ->
                 new Heard(
-                    region,
-                    last.at(),
-                    last.at().plus(last.silence()).plus(AgentMessage.RECONNECT)));
+                    region, last.at(), last.at().plus(last.silence()).plus(AgentMessage.RECONNECT)))
+        .or(
+            () ->
+                Optional.ofNullable(restored.get(region))
+                    .filter(any -> agents.lastHeard(region).isEmpty()));
   }
 
   private static boolean isWithin(Duration limit, Instant one, Instant other) {

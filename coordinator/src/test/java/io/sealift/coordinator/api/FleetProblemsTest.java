@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api;
 
 import static io.sealift.coordinator.api.ApiFixture.ALICE_KEY;
+import static io.sealift.coordinator.api.FakeJournal.ALICE;
 import static io.sealift.coordinator.api.FakeJournal.EAST;
 import static io.sealift.coordinator.api.FakeJournal.NOW;
 import static io.sealift.coordinator.api.FakeJournal.WEST;
@@ -9,17 +10,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.SiteContacts;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.model.AgentId;
 import io.sealift.model.ClusterId;
+import io.sealift.model.ImageId;
+import io.sealift.model.KeyReference;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.SiteContact;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -182,5 +191,36 @@ final class FleetProblemsTest extends ProblemsFixture {
     api.agents.left(new QualifiedAgentId(SHOP, new AgentId("a-shop-1")));
 
     assertThat(listed(ALICE_KEY)).containsExactly("NO_AGENT shop-1");
+  }
+
+  @Test
+  void sitesThatDoNotFindARestoredHeadOfficeAreOneProblem() throws Exception {
+    api.cluster.put(new Restore(NOW, List.of(EAST), true, 0, empty()));
+    SiteContacts restored = new LiveAgents().contacts();
+    Instant later = NOW.plusSeconds(100);
+
+    api.view.visit(
+        state -> {
+          restored.start(state, EAST::equals, () -> false, NOW);
+          for (Instant at = NOW; !at.isAfter(later); at = at.plusSeconds(5)) {
+            restored.update(state, at);
+          }
+        });
+
+    assertThat(restored.cutOffSince()).contains(NOW);
+    assertThat(restored.of(SHOP, later)).isEqualTo(SiteContact.UNKNOWN);
+  }
+
+  @Test
+  void aVersionThatAllSitesHaveLostIsOneProblem() throws Exception {
+    Image gone = api.cluster.image("gone", ALICE, ImageStatus.LOST, KeyReference.DEFAULT);
+    sites.forEach(
+        site ->
+            api.cluster.put(
+                gone.withImageId(new ImageId("m-at" + sites.indexOf(site))).withRegion(site)));
+
+    assertThat(during(5)).containsExactly("IMAGES_LOST alice/east");
+    assertThat(problem(ALICE_KEY, ProblemCode.IMAGES_LOST).path("remedy").toString())
+        .contains("m-gone:1");
   }
 }

@@ -7,6 +7,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.Replicate;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
@@ -239,5 +240,18 @@ class VersionRestoreTest {
     confirm();
     assertThat(web.latest()).isEqualTo(2);
     assertThat(new RestoreStatusReader(cluster.state).read().confirmed()).isTrue();
+  }
+
+  @Test
+  void aSiteThatIsAbsentSinceTheRestoreBlocksNoForcedRelease() {
+    web.imported();
+    web.stop(SOUTH);
+    restore();
+    confirm();
+    assertThat(web.refusal(TestName.change(VersionAction.RELEASE, "web:2"))).endsWith("--force");
+
+    web.run(new ImageVersionCommand.ChangeVersion("web:2", VersionAction.RELEASE, true));
+
+    assertThat(web.latest()).isEqualTo(2);
   }
 }

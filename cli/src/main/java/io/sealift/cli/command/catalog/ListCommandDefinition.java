@@ -199,7 +199,14 @@ public record ListCommandDefinition<A, T>(
             new Column<>(
                 "TOTAL", region -> RegionHealthText.space(region, region.storeTotalBytes())),
             new Column<>("VIA", region -> region.via().map(RegionId::value).orElse("-")),
-            new Column<>("LIMIT", region -> RegionSetCommand.limit(region.limitBytesPerSecond())),
+            new Column<>(
+                "LIMIT",
+                region ->
+                    RegionSetCommand.limit(region.limitBytesPerSecond())
+                        + region
+                            .sendLimit()
+                            .map(it -> "; sends " + RegionSetCommand.limit(it.bytesPerSecond()))
+                            .orElse("")),
             new Column<>("SCRUB", region -> scrub(region.scrub())),
             new Column<>("MAX OFFLINE", RegionSetCommand::offlineLimit),
             new Column<>(

@@ -21,10 +21,8 @@ import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -173,24 +171,13 @@ record VersionReleaseWatcher(
   }
 
   private void printReasons(List<VersionCopy> copies) {
-    Map<String, List<RegionId>> regions = new LinkedHashMap<>();
-    for (VersionCopy copy : copies) {
-      // Without the region's own name, the same cause at many sites makes one line.
-      copy.reason()
-          .map(
-              reason ->
-                  reason.replaceAll("\\bregion " + copy.region() + "(?![\\w-])", "the region"))
-          .ifPresent(
-              reason ->
-                  regions
-                      .computeIfAbsent(
-                          program.appendRemedy(reason, copy.remedy()), any -> new ArrayList<>())
-                      .add(copy.region()));
-    }
-    regions.forEach(
-        (reason, where) ->
-            waits.printFirst(
-                reason, ShortList.of(where) + ": " + reason, program.command("image list", name)));
+    RegionProgress.byReason(copies, program)
+        .forEach(
+            (reason, where) ->
+                waits.printFirst(
+                    reason,
+                    ShortList.of(where) + ": " + reason,
+                    program.command("image list", name)));
   }
 
   private boolean isDone(

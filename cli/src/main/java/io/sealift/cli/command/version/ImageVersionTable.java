@@ -3,6 +3,7 @@ package io.sealift.cli.command.version;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.cli.terminal.DisplayText;
+import io.sealift.cli.terminal.RegionProgress;
 import io.sealift.cli.terminal.SoftwareReleaseSummary;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
@@ -93,6 +94,7 @@ final class ImageVersionTable {
     names.forEach(named -> addBehind(named, notes));
     names.forEach(named -> addHosts(named, notes, now, columns));
     names.forEach(named -> addShares(named, notes));
+    addUnreachable(notes);
     rows.forEach(row -> addReasons(row, notes, printout.program(), now));
     if (!notes.isEmpty()) {
       printout.line("");
@@ -202,7 +204,7 @@ final class ImageVersionTable {
       }
     }
     if (!regions.isEmpty()) {
-      notes.add(named.name() + " is behind in " + String.join(", ", regions));
+      notes.add(named.name() + " is behind in " + ShortList.of(regions));
     }
   }
 
@@ -274,6 +276,18 @@ final class ImageVersionTable {
         (images, names) -> notes.add(images + " is shared with " + String.join(", ", names)));
   }
 
+  /** Names each unreachable region only once, and not for each version. */
+  private void addUnreachable(List<String> notes) {
+    notes.addAll(
+        ShortList.lines(
+            rows.stream()
+                .flatMap(row -> row.copies().values().stream())
+                .filter(copy -> copy.state().is(ImageStatus.UNREACHABLE))
+                .flatMap(copy -> copy.reason().stream())
+                .distinct()
+                .toList()));
+  }
+
   private static void addReasons(
       Row row, List<String> notes, CommandHintFormatter program, Instant now) {
     String name = row.name() + ":" + row.version().version();
@@ -286,24 +300,18 @@ final class ImageVersionTable {
                           .formatted(name, time))
               .orElse(name + " has expired"));
     }
-    Map<String, List<String>> regions = new LinkedHashMap<>();
-    row.copies()
-        .forEach(
-            (region, copy) -> {
-              if (copy.state().is(ImageStatus.UNREACHABLE)) {
-                // Print "region unreachable" only once, and not for each version.
-                copy.reason().filter(reason -> !notes.contains(reason)).ifPresent(notes::add);
-              } else if (copy.reason().isPresent()) {
-                regions
-                    .computeIfAbsent(
-                        program.appendRemedy(copy.reason().get(), copy.remedy()),
-                        reason -> new ArrayList<>())
-                    .add(region);
-              }
-            });
-    regions.forEach(
-        (reason, where) ->
-            notes.add("%s in %s: %s".formatted(name, String.join(", ", where), reason)));
+    List<VersionCopy> copies =
+        row.copies().values().stream()
+            .filter(copy -> !copy.state().is(ImageStatus.UNREACHABLE))
+            .toList();
+    notes.addAll(
+        ShortList.lines(
+            RegionProgress.byReason(copies, program).entrySet().stream()
+                .map(
+                    group ->
+                        "%s in %s: %s"
+                            .formatted(name, ShortList.of(group.getValue()), group.getKey()))
+                .toList()));
   }
 
   /** Returns a text such as "in 7 d" while the grace period of an expired version runs. */

@@ -161,9 +161,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
         throw RefusedException.conflict(FIELD, "no region has a usable copy of " + version.id());
       }
       List<RegionId> lacking = named.lacking(version.id(), required());
-      if (lacking.stream().anyMatch(region -> Restore.awaitsComparison(state(), region))) {
-        throw unconfirmed();
-      }
+
       if (!lacking.isEmpty() && !force) {
         String regions = ShortList.of(lacking);
         throw RefusedException.conflict(
@@ -209,13 +207,9 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
 
   void requireConfirmed() {
     if (UnconfirmedImageName.isHeld(state(), named.id())) {
-      throw unconfirmed();
+      throw RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
+          .remedy("to confirm it", "confirm-restore");
     }
-  }
-
-  private static RefusedException unconfirmed() {
-    return RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
-        .remedy("to confirm it", "confirm-restore");
   }
 
   void rollBack(Version version, boolean force) {
