@@ -36,6 +36,23 @@ has_room() {
   ((enough))
 }
 
+# Sets temporary to TMPDIR, which Java ignores, or else to /tmp. Root loads native code from there, so no other user may
+# control a directory on the way.
+temporary_directory() {
+  local real parent parents=() flaw=
+  temporary=/tmp
+  [ "${TMPDIR:-/tmp}" != /tmp ] || return 0
+  if ! real=$(CDPATH='' cd -P -- "$TMPDIR" 2>/dev/null && pwd) || [ ! -w "$real" ]; then
+    flaw="is not a writable directory"
+  elif [ "$EUID" = 0 ] && [[ ${SEALIFT_JAVA_OPTS-} != *trust-all-directories=true* ]]; then
+    parent=$real
+    while [ -n "$parent" ]; do parents+=("$parent") && parent=${parent%/*}; done
+    [ -z "$(find "${parents[@]:-/}" -maxdepth 0 \( ! -user 0 -o \( -perm -020 -o -perm -002 \) ! -perm -1000 \) 2>&1)" ] ||
+      flaw="may be changed by other users than root"
+  fi
+  if [ -n "$flaw" ]; then echo "warning: using /tmp, because TMPDIR $flaw" >&2; else temporary=$real; fi
+}
+
 # Sets the array options, Java's options for a command, and is_server.
 java_options() {
   is_server=
@@ -77,10 +94,14 @@ java_options() {
   if [ "${1-}" = region-agent ] && ! [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then
     options+=(-XX:+UseSerialGC -Xms96m -Xmn32m)
   fi
+  local temporary=/tmp
+  # Root's doctor checks the services, which do not have root's TMPDIR.
+  if [[ $chosen != *java.io.tmpdir* && "$EUID ${1-}" != "0 doctor" ]]; then temporary_directory; fi
+  if [ "$temporary" != /tmp ]; then options+=(-Djava.io.tmpdir="$temporary"); fi
   # Reading must work on a machine whose disk is read-only or full. Imports would fill the memory with their files.
   case "${1-} ${2-}" in
     "region-agent "* | "image export" | "image serve" | "disk "* | "doctor "*)
-      if [[ $chosen != *java.io.tmpdir* ]] && ! has_room /tmp && has_room /dev/shm; then
+      if [[ $chosen != *java.io.tmpdir* ]] && ! has_room "$temporary" && has_room /dev/shm; then
         options+=(-Djna.tmpdir=/dev/shm)
         # The doctor must still see the fault of /tmp.
         [ "$1" = doctor ] || options+=(-Djava.io.tmpdir=/dev/shm)
@@ -91,7 +112,7 @@ java_options() {
   local private
   case "$EUID ${1-}" in
     "0 join" | "0 server" | "0 restore")
-      if [[ $chosen != *java.io.tmpdir* ]] && private=$(mktemp -d /tmp/sealift-XXXXXXXX 2>/dev/null); then
+      if [[ $chosen != *java.io.tmpdir* ]] && private=$(mktemp -d "$temporary/sealift-XXXXXXXX" 2>/dev/null); then
         options+=(-Djava.io.tmpdir="$private" -Dsealift.private.tmpdir="$private")
       fi ;;
   esac

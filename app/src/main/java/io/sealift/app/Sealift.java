@@ -1,6 +1,7 @@
 package io.sealift.app;
 
 import io.sealift.app.doctor.DoctorCommand;
+import io.sealift.app.layout.KafkaIpVersion;
 import io.sealift.app.restore.RestoreCommand;
 import io.sealift.app.run.CoordinatorCommand;
 import io.sealift.app.run.KafkaBrokerCommand;
@@ -17,7 +18,11 @@ import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -28,10 +33,13 @@ public final class Sealift {
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] arguments) {
 
+    KafkaIpVersion.apply(List.of(arguments));
     // Skip the slow password hashing for key stores, which TLS clients keep only in memory.
     System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
     // Keep JNA from unpacking into XDG_CACHE_HOME, which may be another user's after sudo -E.
-    if (System.getenv("XDG_CACHE_HOME") != null) {
+    // Without a user entry, Java's home is "?", which JNA would create in the working directory.
+    Path home = Path.of(System.getProperty("user.home"));
+    if (System.getenv("XDG_CACHE_HOME") != null || !home.isAbsolute()) {
       System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
     }
     String temporary = System.getProperty("sealift.private.tmpdir");
@@ -41,7 +49,18 @@ public final class Sealift {
     }
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.
     InputStream input = new FileInputStream(FileDescriptor.in);
-    System.exit(programFor(System.getenv(), input, arguments).execute(arguments));
+    System.exit(programFor(withHome(System.getenv(), home), input, arguments).execute(arguments));
+  }
+
+  /** Takes a missing HOME from the user's entry, because systemd and libvirt often set none. */
+  static Map<String, String> withHome(Map<String, String> environment, Path home) {
+    Map<String, String> completed = new HashMap<>(environment);
+    if (environment.getOrDefault("HOME", "").isBlank()
+        && home.isAbsolute()
+        && Files.isDirectory(home)) {
+      completed.put("HOME", home.toString());
+    }
+    return completed;
   }
 
   /** Builds the picocli root command, with only the subcommands needed for these arguments. */

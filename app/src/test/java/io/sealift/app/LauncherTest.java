@@ -65,6 +65,22 @@ class LauncherTest {
     assertThat(printed("C.UTF-8", "exec bash \"$0\" image import - <&-")).isEqualTo("/dev/null");
   }
 
+  @ParameterizedTest
+  @CsvSource({"bin, -Djava.io.tmpdir=", "absent, TMPDIR is not a writable directory"})
+  void javaGetsAUsableTmpdir(String name, String expected) throws Exception {
+    String command =
+        "TMPDIR=%s exec bash \"$0\" region-agent 2>&1".formatted(directory.resolve(name));
+
+    assertThat(printed("C", command)).contains(expected);
+  }
+
+  @Test
+  void onlyAMissingHomeComesFromTheUsersEntry() {
+    assertThat(Sealift.withHome(Map.of(), directory)).containsEntry("HOME", directory.toString());
+    assertThat(Sealift.withHome(Map.of("HOME", "/a"), directory)).containsEntry("HOME", "/a");
+    assertThat(Sealift.withHome(Map.of(), Path.of("?"))).isEmpty();
+  }
+
   /** Java does not start with two collectors. */
   @ParameterizedTest
   @CsvSource({"-Xmx2g, -XX:+UseSerialGC", "-XX:+UseG1GC, -XX:+UseG1GC"})

@@ -147,7 +147,7 @@ public final class CommandTree {
         new NativeTempDirectoryCheck(temporary, new StdoutWriteErrorCheck());
     root.setExecutionStrategy(
         parsed ->
-            CommandErrorHandler.refusesLogin(root, parsed.originalArgs())
+            CommandErrorHandler.refusesSecret(root, parsed.originalArgs())
                 ? ExitCode.USAGE.value()
                 : checked.execute(parsed));
     return root;

@@ -74,8 +74,8 @@ public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStr
     CommandErrorHandler.print(
         command.getErr(),
         problem
-            + ", but Sealift unpacks native code there; add -Djava.io.tmpdir=DIRECTORY to"
-            + " SEALIFT_JAVA_OPTS");
+            + ", but Sealift unpacks native code there; set TMPDIR, or add"
+            + " -Djava.io.tmpdir=DIRECTORY to SEALIFT_JAVA_OPTS");
     return code.value();
   }
 

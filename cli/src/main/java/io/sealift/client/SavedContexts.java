@@ -2,19 +2,27 @@ package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.UntrustedPathException;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -49,7 +57,10 @@ public final class SavedContexts {
    *     changed the file
    */
   public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
-    Optional<Path> file = directory(environment).map(own -> own.resolve("contexts.json"));
+    return load(directory(environment).map(own -> own.resolve("contexts.json")));
+  }
+
+  private static SavedContexts load(Optional<Path> file) throws CommandFailure {
     SortedMap<String, Map<String, String>> contexts = new TreeMap<>();
     if (file.isEmpty() || !Files.exists(file.get())) {
       return new SavedContexts(file, Optional.empty(), contexts);
@@ -160,8 +171,11 @@ public final class SavedContexts {
    * @throws CommandFailure with {@code USAGE} if there is no home directory
    */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
-    contexts.put(name, settings.variables());
-    write(Optional.of(name));
+    change(
+        chosen -> {
+          contexts.put(name, settings.variables());
+          return Optional.of(name);
+        });
   }
 
   /**
@@ -171,8 +185,11 @@ public final class SavedContexts {
    */
   public void saveWithoutSwitching(String name, ClientSettings settings)
       throws IOException, CommandFailure {
-    contexts.put(name, settings.variables());
-    write(current.or(() -> Optional.of(name)));
+    change(
+        chosen -> {
+          contexts.put(name, settings.variables());
+          return chosen.or(() -> Optional.of(name));
+        });
   }
 
   /**
@@ -185,14 +202,19 @@ public final class SavedContexts {
   public String saveTrial(Path directory, Map<String, String> variables)
       throws IOException, CommandFailure {
     Path whole = directory.toAbsolutePath().normalize();
-    String name =
-        contexts.keySet().stream()
-            .filter(saved -> trialOf(saved).equals(Optional.of(whole)))
-            .findFirst()
-            .orElseGet(() -> newTrial(whole));
-    variables(name).putAll(variables);
-    write(Optional.of(name));
-    return name;
+    change(
+        chosen -> {
+          String name = trialIn(whole).orElseGet(() -> newTrial(whole));
+          variables(name).putAll(variables);
+          return Optional.of(name);
+        });
+    return trialIn(whole).orElseThrow();
+  }
+
+  private Optional<String> trialIn(Path directory) {
+    return contexts.keySet().stream()
+        .filter(saved -> trialOf(saved).equals(Optional.of(directory)))
+        .findFirst();
   }
 
   private String newTrial(Path directory) {
@@ -220,7 +242,7 @@ public final class SavedContexts {
    */
   public void use(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
-    write(Optional.of(name));
+    change(chosen -> Optional.of(name));
   }
 
   /**
@@ -230,16 +252,68 @@ public final class SavedContexts {
    */
   public void delete(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
-    contexts.remove(name);
-    write(current.filter(kept -> !kept.equals(name)));
+    change(
+        chosen -> {
+          contexts.remove(name);
+          return chosen.filter(kept -> !kept.equals(name));
+        });
   }
 
-  private void write(Optional<String> chosen) throws IOException, CommandFailure {
+  /** Changes {@link #contexts}, and returns the new current context. */
+  private interface Edit {
+    Optional<String> apply(Optional<String> current) throws CommandFailure;
+  }
+
+  /** Reads the file again and changes it under a lock, so that parallel commands lose no login. */
+  private void change(Edit edit) throws IOException, CommandFailure {
     Path target =
         file.orElseThrow(
             () -> CommandFailure.usage("HOME is not set: there is no place to save contexts"));
 
-    Directories.createPrivate(Objects.requireNonNull(target.getParent()));
-    ClientStateFileCodec.file(target, Content.class).update(new Content(chosen, contexts));
+    // File locks exclude only other processes.
+    synchronized (SavedContexts.class) {
+      try (FileChannel lock = openLock(target)) {
+        acquire(lock, target);
+        SavedContexts saved = load(file);
+        contexts.clear();
+        contexts.putAll(saved.contexts);
+        Optional<String> chosen = edit.apply(saved.current);
+        ClientStateFileCodec.file(target, Content.class).update(new Content(chosen, contexts));
+      }
+    }
+  }
+
+  private static FileChannel openLock(Path target) throws IOException, CommandFailure {
+    try {
+      Directories.createPrivate(Directories.of(target));
+      Path lock = target.resolveSibling(".contexts.lock");
+      RootPathChecks.requireSafeLocation(lock);
+      return FileChannel.open(
+          lock,
+          Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+          PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
+    } catch (FileSystemException e) {
+      throw CommandFailure.failed(
+          "cannot save logins: %s; set XDG_CONFIG_HOME to a writable directory, or use SEALIFT_LOGIN"
+              .formatted(Directories.reason(e)),
+          e);
+    }
+  }
+
+  private static void acquire(FileChannel lock, Path target) throws CommandFailure {
+    RetryLoop retries = new RetryLoop(Backoff.NEARBY, Duration.ofSeconds(30));
+    try {
+      while (lock.tryLock() == null) {
+        if (retries.isOver()) {
+          throw CommandFailure.failed("another command keeps %s locked; end it".formatted(target));
+        }
+        retries.pause();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw CommandFailure.failed("interrupted", e);
+    } catch (IOException e) {
+      // Some network file systems have no locks. A single command must still work there.
+    }
   }
 }

@@ -329,4 +329,20 @@ class CommandLineTest extends WithCoordinator {
     assertThat(refused.exitCode()).isEqualTo(4);
     assertThat(refused.err()).contains("version");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "region rename",
+        "region remov",
+        "image rename",
+        "image details",
+        "remove",
+        "key display",
+        "image delete web --for"
+      })
+  void noDestructiveCommandIsSuggested(String line) {
+    assertThat(CliRun.of(Map.of(), line.split(" ", -1)).err())
+        .doesNotContainPattern("did you mean.*(remove|delete|release|disable|force)");
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.report.ExitCode;
+import io.sealift.security.publisher.SshPrivateKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -67,8 +68,11 @@ class SigningTest extends WithTransfers {
     assertThat(directory.resolve("out.raw")).doesNotExist();
   }
 
-  @Test
-  void aSignedVersionIsExportedAndOpenSshAcceptsItsSignature() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"ed25519", "rsa -b 2048", "ecdsa -b 256", "ecdsa -b 521", "ecdsa -m PEM"})
+  void aSignedVersionIsExportedAndOpenSshAcceptsItsSignature(String type) throws Exception {
+    shell("rm ci ci.pub; ssh-keygen -q -N '' -C ci@build -f ci -t " + type);
+    assertThat(SshPrivateKey.parse(shell("cat ci")).isEmpty()).isEqualTo(type.endsWith("PEM"));
     signed(genuine, "ci");
     JsonNode signature = json("image show golden").at("/signatures/0");
     Files.writeString(directory.resolve("signature"), signature.path("signature").asText() + "\n");
@@ -84,6 +88,51 @@ class SigningTest extends WithTransfers {
                     + " -s signature <text"))
         .startsWith("Good \"sealift\" signature for ci");
     assertThat(proxy.seen).noneMatch(request -> request.body().contains("PRIVATE"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "printf %s \"$(cat ci)\"",
+        "sed 's/$/\\r/' ci",
+        "echo $(cat ci)",
+        "base64 -w0 ci",
+        "sed -z 's/\\n/\\\\n/g' ci",
+        "printf '\\357\\273\\277'; cat ci"
+      })
+  void aKeySignsAsAVariableDeliversIt(String delivery) throws Exception {
+    shell(
+        "(%s) >plain; ssh-keygen -q -p -a 1 -N secret -f ci; (%s) >locked; chmod 666 plain locked"
+            .formatted(delivery, delivery));
+    shell("printf '#!/bin/sh\\necho secret\\n' >ask; chmod +x ask");
+    more.putAll(Map.of("SSH_ASKPASS", file("ask"), "SSH_ASKPASS_REQUIRE", "force"));
+
+    signed(genuine, "plain");
+    signed(backdoor, "locked");
+
+    assertEnded(trusting("golden:1"), 0, "is signed");
+    assertEnded(trusting("golden:2"), 0, "is signed");
+  }
+
+  @Test
+  void aKeyMayComeFromAPipe() throws Exception {
+    shell("mkfifo pipe; timeout 60 cp ci pipe >/dev/null 2>&1 &");
+
+    signed(genuine, "pipe");
+
+    assertEnded(trusting("golden"), 0, "is signed");
+  }
+
+  @Test
+  void aMissingOrMisplacedSecretIsNamedAndNotShown() throws Exception {
+    shell("echo >empty; head -3 ci >cut");
+    assertEnded(importing(genuine, "--sign", file("empty")), 2, "may read the secret");
+    assertEnded(importing(genuine, "--sign", file("cut")), 4, "a part of it is missing");
+    for (String key : List.of(shell("cat ci"), shell("base64 -w0 ci"))) {
+      CliRun run = importing(genuine, "--sign", key);
+      assertEnded(run, 2, "must not be an argument");
+      assertThat(run.err() + run.out()).doesNotContain(key.substring(40, 60));
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Formats times for messages that people read. JSON and logs have the exact instant. */
 public final class ReadableTime {
@@ -67,5 +68,15 @@ public final class ReadableTime {
   private static boolean hasDate(Instant time) {
     return time.isAfter(LocalDateTime.MIN.toInstant(ZoneOffset.MIN))
         && time.isBefore(LocalDateTime.MAX.toInstant(ZoneOffset.MAX));
+  }
+
+  /**
+   * Returns this machine's time zone, as {@code Europe/Berlin}. Empty for UTC and other fixed
+   * offsets, because servers have them wherever they are.
+   */
+  public static Optional<String> machineZone() {
+    return Optional.of(ZoneId.systemDefault())
+        .filter(zone -> !zone.getRules().isFixedOffset())
+        .map(ZoneId::getId);
   }
 }

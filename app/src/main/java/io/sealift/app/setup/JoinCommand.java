@@ -1,5 +1,6 @@
 package io.sealift.app.setup;
 
+import io.sealift.app.layout.KafkaIpVersion;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
@@ -138,13 +139,14 @@ public final class JoinCommand extends Subcommand {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
     if (agent.isNew() || certificateOnly != null || !options.given().values().isEmpty()) {
       throw CommandFailure.usage(
-          "--token: is missing; copy the whole line of 'sealift region add'");
+          "--token: is missing; copy the whole line of 'sealift region add'"
+              + (agent.isNew() ? "" : ". To move a store, see docs/guides/sites.md#move-a-store"));
     }
     setHost(agent);
     List<X509Certificate> trusted = layout.agentCertificate().authorities();
     SiteApi.AuthorityJson cluster = JoinClient.clusterAt(server, trusted, environment());
     agent.set(SettingsFile.KAFKA, cluster.kafka());
-    String address = address(agent, server);
+    String own = ownAddress(agent, server);
     RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
     String region = agent.get(SettingsFile.REGION);
     SystemdServices services = new SystemdServices(layout);
@@ -153,6 +155,7 @@ public final class JoinCommand extends Subcommand {
         SiteLoginStore.of(environment(), layout, region, printout::line).move(server);
       }
       agent.save();
+      KafkaIpVersion.save(layout, own);
       if (services.canStart()) {
         services.run("restart", agent);
       }
@@ -163,6 +166,7 @@ public final class JoinCommand extends Subcommand {
             ? Optional.empty()
             : Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
     String id = agent.get(SettingsFile.AGENT_ID);
+    String address = address(agent, own);
     printout.result(
         new Joined(
             region, id, address, start.isEmpty(), Optional.empty(), start, Optional.empty()));
@@ -174,11 +178,10 @@ public final class JoinCommand extends Subcommand {
     }
   }
 
-  /** Returns the address at which other sites reach this agent. Fails if Kafka is unreachable. */
-  private String address(SettingsFile agent, URI server) throws IOException {
-    String own;
+  /** Returns this machine's address on its way to Kafka. Fails if Kafka is unreachable. */
+  private String ownAddress(SettingsFile agent, URI server) throws IOException {
     try {
-      own = KafkaReachability.ownAddress(agent.get(SettingsFile.KAFKA));
+      return KafkaReachability.ownAddress(agent.get(SettingsFile.KAFKA));
     } catch (IOException e) {
       if (new ProxySettings(environment()).proxyFor(server).isEmpty()) {
         throw e;
@@ -189,6 +192,9 @@ public final class JoinCommand extends Subcommand {
               + " connect it with a VPN",
           e);
     }
+  }
+
+  private static String address(SettingsFile agent, String own) throws IOException {
     return agent.get(SettingsFile.HOST).isEmpty() ? own : agent.get(SettingsFile.HOST);
   }
 
@@ -240,7 +246,7 @@ public final class JoinCommand extends Subcommand {
     JoinStatusJson status = client.status();
     requireSameCluster(layout, agent, status.region().value(), client.authorities());
     configure(agent, status, token);
-    String address = address(agent, server);
+    String own = ownAddress(agent, server);
     agent.requireFreePorts();
     RecoveryKeyPinning pin = RecoveryKeyPinning.of(agent, client.recoveryKeys(), force).checked();
     List<String> lost =
@@ -276,8 +282,9 @@ public final class JoinCommand extends Subcommand {
     }
     pin.save(printout);
     agent.save();
+    KafkaIpVersion.save(layout, own);
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
-      finish(new SystemdServices(layout), agent, address, client, lost, saved);
+      finish(new SystemdServices(layout), agent, address(agent, own), client, lost, saved);
     }
   }
 

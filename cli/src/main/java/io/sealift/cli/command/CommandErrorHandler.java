@@ -6,6 +6,7 @@ import io.sealift.client.download.DownloadUrl;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.FailureWithRemedy;
+import io.sealift.client.trust.SshKeyText;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.file.DataFormat;
@@ -25,11 +26,19 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /** Turns a command's exception into a one-line error message and an exit code. */
 public final class CommandErrorHandler
     implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
+  /**
+   * Commands and options that delete something, end an access, or change what hosts boot. They are
+   * never suggested, because users run a suggestion without reading its help.
+   */
+  private static final Pattern DESTRUCTIVE =
+      Pattern.compile(
+          "delet|remove|withdraw|rollback|release|restore|rebuild|cancel|disable|detach|rotate|unpin|unshare|accept-|new-key|force|replace|stop");
 
   @Override
   public int handleExecutionException(
@@ -68,7 +77,7 @@ public final class CommandErrorHandler
   @Override
   public int handleParseException(CommandLine.ParameterException problem, String[] args) {
     CommandLine command = problem.getCommandLine();
-    if (refusesLogin(command, List.of(args))) {
+    if (refusesSecret(command, List.of(args))) {
       return ExitCode.USAGE.value();
     }
 
@@ -78,8 +87,7 @@ public final class CommandErrorHandler
       failed.printout.usageFailure(List.of(args), message);
     }
     if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
-      nearest(unmatched)
-          .ifPresent(name -> print(command.getErr(), "did you mean %s?".formatted(name)));
+      advice(unmatched).ifPresent(line -> print(command.getErr(), line));
     }
     boolean isUnknownOrMissing =
         problem instanceof CommandLine.UnmatchedArgumentException
@@ -93,10 +101,17 @@ public final class CommandErrorHandler
   }
 
   /**
-   * Prints an error and returns true if an argument contains a secret login string. This check
-   * comes first, because other errors might echo the argument.
+   * Prints an error and returns true if an argument contains a login string or a private key. This
+   * check comes first, because other errors might echo the argument.
    */
-  public static boolean refusesLogin(CommandLine command, List<String> arguments) {
+  public static boolean refusesSecret(CommandLine command, List<String> arguments) {
+    if (SshKeyText.hasPrivateKey(String.join(" ", arguments))) {
+      print(
+          command.getErr(),
+          "a private key must not be an argument, because other users see it: name its file, or use"
+              + " --sign <(printenv VARIABLE)");
+      return true;
+    }
     boolean hasLogin = arguments.stream().anyMatch(LoginString::occursIn);
     if (hasLogin) {
       print(
@@ -130,6 +145,18 @@ public final class CommandErrorHandler
   private static boolean takesList(CommandLine command) {
     return command.getCommandSpec().args().stream()
         .anyMatch(argument -> !argument.splitRegex().isEmpty());
+  }
+
+  private static Optional<String> advice(CommandLine.UnmatchedArgumentException problem) {
+    String typed = problem.getCommandLine().getCommandName() + " " + problem.getUnmatched().get(0);
+    if (typed.matches("(region|image) (rename|move|mv)")) {
+      return Optional.of(
+          "to get another name, or to move a store, see"
+              + " docs/guides/sites.md#rename-a-site-or-an-image");
+    }
+    return nearest(problem)
+        .filter(name -> !DESTRUCTIVE.matcher(name).find())
+        .map("did you mean %s?"::formatted);
   }
 
   // Finds the "did you mean" suggestion. Picocli suggests something for every word, so keep only

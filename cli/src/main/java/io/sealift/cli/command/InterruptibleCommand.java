@@ -1,5 +1,6 @@
 package io.sealift.cli.command;
 
+import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.cli.terminal.BarProgressDisplay;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.LineProgressDisplay;
@@ -44,6 +45,7 @@ public abstract class InterruptibleCommand extends Subcommand {
     if (printsResultOnTerminal()) {
       printout.fitTo(new TerminalWidth());
     }
+    ByteCountConverter.warnings(spec()).forEach(this::warn);
     TimeLimit limit = new TimeLimit(timeout());
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       try (limit) {
@@ -102,7 +104,7 @@ public abstract class InterruptibleCommand extends Subcommand {
       return ProgressDisplay.SILENT;
     }
     display =
-        isTerminal(environment())
+        isTerminal(environment()) && !"dumb".equals(environment().get("TERM"))
             ? new BarProgressDisplay(err())
             : new LineProgressDisplay(err(), new MonotonicClock());
     return display;

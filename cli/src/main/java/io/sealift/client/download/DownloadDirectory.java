@@ -75,14 +75,22 @@ public final class DownloadDirectory {
    * @throws CommandFailure with {@code REFUSED} if no private directory can be used there
    */
   public static DownloadDirectory in(Path parent) throws CommandFailure {
-    Path root =
-        parent.resolve(
-            "sealift-downloads-" + System.getProperty("user.name").replaceAll("\\W", "_"));
+    Path root = parent.resolve("sealift-downloads-" + user().replaceAll("\\W", "_"));
     try {
       return open(root);
     } catch (IOException e) {
       throw CommandFailure.refused(
           "--temp-dir: cannot use %s as a private directory; name another one".formatted(root), e);
+    }
+  }
+
+  /** Returns the user's name, or else the uid: Java calls all users without an entry "?". */
+  private static String user() {
+    String name = System.getProperty("user.name");
+    try {
+      return name.equals("?") ? Files.getOwner(Path.of("/proc/self")).getName() : name;
+    } catch (IOException e) {
+      return name;
     }
   }
 

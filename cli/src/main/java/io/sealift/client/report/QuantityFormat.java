@@ -3,6 +3,7 @@ package io.sealift.client.report;
 import io.sealift.runtime.config.ByteSize;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 
 /** Formats sizes, rates and durations in human-readable form. */
 public final class QuantityFormat {
@@ -23,6 +24,11 @@ public final class QuantityFormat {
 
   public static String perSecond(long bytes) {
     return bytes(bytes) + "/s";
+  }
+
+  /** Formats bytes per second also in bits, as links are sold: {@code 2.0 MiB/s (16.8 Mbit/s)}. */
+  public static String linkRate(long bytes) {
+    return String.format(Locale.ROOT, "%s (%.1f Mbit/s)", perSecond(bytes), bytes * 8.0 / 1e6);
   }
 
   /**

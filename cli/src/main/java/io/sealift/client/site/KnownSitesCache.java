@@ -149,7 +149,12 @@ public final class KnownSitesCache {
     try {
       if (file.isPresent()) {
         Directories.createPrivate(Directories.of(file.get()));
-        ClientStateFileCodec.file(file.get(), CachedSites.class).update(merged);
+        var shared = ClientStateFileCodec.file(file.get(), CachedSites.class).asShared();
+        if (Files.isReadable(file.get())) {
+          shared.update(merged);
+        } else {
+          shared.write(merged);
+        }
         isWritten = true;
       }
     } catch (IOException e) {

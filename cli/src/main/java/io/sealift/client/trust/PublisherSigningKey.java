@@ -1,13 +1,15 @@
 package io.sealift.client.trust;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellQuoting;
 import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.TemporaryFile;
 import io.sealift.runtime.privilege.Subprocesses;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.publisher.PublisherSignature;
 import io.sealift.security.publisher.PublisherStatement;
+import io.sealift.security.publisher.SshPrivateKey;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,23 +18,29 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A publisher's SSH signing key. Sealift never holds the private key: {@code ssh-keygen} reads it,
- * and prompts for the passphrase or uses {@code ssh-agent}. Not thread-safe.
+ * A publisher's SSH signing key. Sealift signs with an OpenSSH key that has no passphrase. For all
+ * others it runs {@code ssh-keygen}, which prompts for the passphrase or uses {@code ssh-agent}.
+ * Not thread-safe.
  */
 public final class PublisherSigningKey {
   private static final Pattern LISTED = Pattern.compile("(\\d+) (SHA256:\\S+) .*\\((\\S+)\\)");
   private static final int LEAST_RSA_BITS = 2048;
 
   private final Path file;
+  private final String text;
+  private final Optional<SshPrivateKey> unencrypted;
   private final Map<String, String> environment;
   private String fingerprint = "";
 
-  private PublisherSigningKey(Path file, Map<String, String> environment) {
+  private PublisherSigningKey(Path file, String text, Map<String, String> environment) {
     this.file = file;
+    this.text = text;
+    this.unencrypted = SshPrivateKey.parse(SshKeyText.normalize(text));
     this.environment = environment;
   }
 
@@ -40,18 +48,31 @@ public final class PublisherSigningKey {
    * Checks that the file is a usable SSH key, so that a bad key fails before a long import. Asks
    * for no passphrase.
    *
-   * @param file the private key, or the public one if {@code ssh-agent} holds the private key
+   * @param file the private key, or the public one if {@code ssh-agent} holds the private key. It
+   *     is read once, so it may be a pipe
    * @throws CommandFailure with {@code USAGE} for a missing, weak or unsupported key, or {@code
    *     REFUSED} if {@code ssh-keygen} is missing or fails
    */
   public static PublisherSigningKey open(Path file, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
-    if (!Files.isRegularFile(file)) {
+    if (!Files.exists(file) || Files.isDirectory(file)) {
       throw CommandFailure.usage(
           "--sign: %s: %s; name an SSH key, or create one with: ssh-keygen -t ed25519"
               .formatted(file, Directories.whyNoFile(file)));
     }
-    PublisherSigningKey key = new PublisherSigningKey(file, environment);
+    String text =
+        SshKeyText.read(file)
+            .orElseThrow(
+                () -> CommandFailure.usage("--sign: %s is too large for a key".formatted(file)));
+    if (text.isBlank()) {
+      throw CommandFailure.usage(
+          "--sign: %s is empty; in CI, check that this job may read the secret".formatted(file));
+    }
+    PublisherSigningKey key = new PublisherSigningKey(file, text, environment);
+    if (key.unencrypted.isPresent()) {
+      key.fingerprint = key.unencrypted.get().fingerprint();
+      return key;
+    }
     Matcher listed = LISTED.matcher(key.keygen(new byte[0], "-l", "-E", "sha256").strip());
     if (!listed.matches()) {
       throw CommandFailure.usage("--sign: %s must have exactly one SSH key".formatted(file));
@@ -83,6 +104,12 @@ public final class PublisherSigningKey {
    */
   public PublisherSignature sign(PublisherStatement statement)
       throws IOException, InterruptedException, CommandFailure {
+    if (unencrypted.isPresent()) {
+      return unencrypted
+          .get()
+          .sign(statement)
+          .orElseThrow(() -> CommandFailure.failed("--sign: %s is damaged".formatted(file)));
+    }
     String armored =
         keygen(
             PublisherSignature.message(statement),
@@ -104,16 +131,27 @@ public final class PublisherSigningKey {
    */
   private String keygen(byte[] input, String... options)
       throws IOException, InterruptedException, CommandFailure {
-    try (SymlinkSafeFile key = SymlinkSafeFile.of(file)) {
-      List<String> command =
-          new ArrayList<>(List.of("ssh-keygen", "-f", key.path().toAbsolutePath().toString()));
-      command.addAll(List.of(options));
-      return run(command, input);
+    String normal = SshKeyText.normalize(text);
+    // Prefer the original, because ssh-keygen also looks for the other half of the key beside it.
+    if (Files.isRegularFile(file)
+        && (!SshKeyText.hasPrivateKey(normal)
+            || (normal.equals(text)
+                && AtomicFile.PRIVATE.containsAll(Files.getPosixFilePermissions(file))))) {
+      try (SymlinkSafeFile key = SymlinkSafeFile.of(file)) {
+        return run(key.path(), input, options);
+      }
+    }
+    try (TemporaryFile copy = TemporaryFile.create(Path.of(System.getProperty("java.io.tmpdir")))) {
+      Files.writeString(copy.path(), normal);
+      return run(copy.path(), input, options);
     }
   }
 
-  private String run(List<String> command, byte[] input)
+  private String run(Path key, byte[] input, String... options)
       throws IOException, InterruptedException, CommandFailure {
+    List<String> command =
+        new ArrayList<>(List.of("ssh-keygen", "-f", key.toAbsolutePath().toString()));
+    command.addAll(List.of(options));
     Process process;
     try {
       // Hide secret environment variables, unless an SSH_ASKPASS program may need one for the
@@ -163,8 +201,12 @@ public final class PublisherSigningKey {
       reason =
           "the passphrase is wrong, or there is no terminal to ask for it; without one, add the key"
               + " to ssh-agent";
-    } else if (errors.contains("bad permissions")) {
-      reason = "other users can read it; run: chmod 600 " + ShellQuoting.quoted(file.toString());
+    } else if (errors.contains("No user exists")) {
+      reason =
+          "ssh-keygen needs a user entry for this uid; without one, use a key of 'ssh-keygen -t"
+              + " ed25519' that has no passphrase";
+    } else if (last.matches(".* is not a (public )?key file.*")) {
+      reason = "it is not an SSH key, or a part of it is missing";
     } else if (file.toString().endsWith(".pub") && !fingerprint.isEmpty()) {
       reason =
           "ssh-agent does not have its private key; add it with ssh-add, or name the private key";

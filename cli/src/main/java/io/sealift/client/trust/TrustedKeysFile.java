@@ -8,13 +8,10 @@ import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.SignatureJson;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.publisher.PublisherKey;
 import io.sealift.security.publisher.PublisherSignature;
 import io.sealift.security.publisher.PublisherStatement;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +25,6 @@ import java.util.Optional;
  * @param keys at least one
  */
 public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
-  private static final int MAX_BYTES = 256 << 10;
 
   /**
    * Reads SSH public keys from a file in {@code .pub} or {@code allowed_signers} format. One
@@ -40,18 +36,13 @@ public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
     if (Files.notExists(path) || Files.isDirectory(path)) {
       throw CommandFailure.usage("--trust: %s: %s".formatted(path, Directories.whyNoFile(path)));
     }
-    byte[] bytes;
-    try (InputStream in = SymlinkSafeFile.newInputStream(path)) {
-      bytes = in.readNBytes(MAX_BYTES + 1);
-    }
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    if (text.contains("PRIVATE KEY-----")) {
+    String text = SshKeyText.read(path).orElse("");
+    if (SshKeyText.hasPrivateKey(text)) {
       throw CommandFailure.usage(
           "--trust: %1$s is a private key; give the public one, %1$s.pub".formatted(path));
     }
     List<PublisherKey> keys = new ArrayList<>();
-    List<String> lines =
-        bytes.length > MAX_BYTES ? List.of() : text.lines().map(String::strip).toList();
+    List<String> lines = text.lines().map(String::strip).toList();
     for (int i = 0; i < lines.size(); i++) {
       try {
         if (!lines.get(i).isEmpty() && !lines.get(i).startsWith("#")) {

@@ -14,7 +14,7 @@ public record NetworkPathFault(Cause cause, String finding) {
     NO_ANSWER("check the link, and open this port for this machine"),
     REFUSED("start the service, or open its port for this machine"),
     OTHER_MACHINE("check the address, the port forwarding, and any guest login or TLS inspection"),
-    ONLY_OTHER_IP_VERSION("put that address into /etc/hosts, or remove the dead one from DNS"),
+    ONLY_OTHER_IP_VERSION("run 'sealift join URL' again, or put that address into /etc/hosts"),
     SILENT("check that the service runs and is not overloaded"),
     NOT_ADMITTED(
         "if the site was removed or replaced, or the cluster has a new authority, join again"),

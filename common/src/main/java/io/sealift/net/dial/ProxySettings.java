@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Chooses a proxy as {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY} say. A variable
- * in lower case wins. Connections to this machine never use a proxy. Safe for use by many threads.
+ * Chooses a proxy as {@code HTTPS_PROXY}, {@code HTTP_PROXY}, {@code ALL_PROXY} and {@code
+ * NO_PROXY} say. A variable in lower case wins. Connections to this machine never use a proxy. Safe
+ * for use by many threads.
  */
 public final class ProxySettings {
   /** A configuration without proxies, so that all connections are direct. */
@@ -53,6 +54,10 @@ public final class ProxySettings {
    */
   public Optional<HttpProxy> proxyFor(URI target) throws IOException {
     String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
+    // ALL_PROXY often names a SOCKS proxy for other programs, which must not fail our commands.
+    if (variable(name).isEmpty() && variable("ALL_PROXY").startsWith("http://")) {
+      name = "ALL_PROXY";
+    }
     String value = variable(name);
     if (value.isEmpty() || isExempt(target)) {
       return Optional.empty();

@@ -35,6 +35,8 @@ import java.util.Optional;
  * @param maxOfflineSeconds how long the site serves its hosts without a coordinator; absent for no
  *     limit
  * @param sendLimit absent if the region may always send at full speed
+ * @param machineZone the time zone of the site's machine, as a default for its calendar; absent if
+ *     it is unknown or UTC
  */
 public record RegionJson(
     RegionId region,
@@ -61,7 +63,8 @@ public record RegionJson(
     BandwidthCalendar calendar,
     Optional<Long> limitBytesPerSecond,
     Optional<Long> maxOfflineSeconds,
-    Optional<SendLimit> sendLimit) {
+    Optional<SendLimit> sendLimit,
+    Optional<String> machineZone) {
 
   /**
    * How fast a region may send to all other regions together.

@@ -8,6 +8,7 @@ import io.sealift.model.release.ProgramRelease;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -302,6 +303,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    *
    * @param request the number of the last request for a diagnosis that the agent has received, or 0
    * @param absences the periods in which the agent was offline, oldest first
+   * @param zone the machine's time zone; absent for UTC, and from agents of release 0.1.0
    */
   record SiteDiagnosed(
       AgentId agentId,
@@ -309,7 +311,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       long request,
       List<CheckResult> checks,
       List<OfflinePeriod> absences,
-      List<UntrustedText> log)
+      List<UntrustedText> log,
+      Optional<String> zone)
       implements AgentMessage {
     public static final int MAX_CHECKS = 40;
     public static final int MAX_ABSENCES = 5;
@@ -317,6 +320,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
     public static final int MAX_LOG_CHARACTERS = 32_000;
 
     public SiteDiagnosed {
+      // Drop an unknown zone instead of refusing the report: the site's Java may know newer zones.
+      zone = zone.filter(id -> ZoneId.getAvailableZoneIds().contains(id));
       if (checks.size() > MAX_CHECKS
           || absences.size() > MAX_ABSENCES
           || log.size() > MAX_LINES

@@ -81,6 +81,11 @@ public final class StateFile<T> {
     return new StateFile<>(path, new PeerCodec<>(type), true);
   }
 
+  /** Returns this file for several writers at once, as {@link #shared} describes. */
+  public StateFile<T> asShared() {
+    return new StateFile<>(path, codec, true);
+  }
+
   public Path path() {
     return path;
   }

@@ -77,6 +77,22 @@ public record PublisherSignature(String signer, String text, String value) {
     }
   }
 
+  /** Returns the bytes that a private key must sign for {@link #assemble}. */
+  static byte[] toSign(PublisherStatement statement) throws GeneralSecurityException {
+    return signed("sha512", message(statement));
+  }
+
+  /** Puts a raw signature into OpenSSH's format. Empty if it does not verify. */
+  static Optional<PublisherSignature> assemble(
+      PublisherStatement statement, byte[] publicKey, String algorithm, byte[] raw) {
+    byte[] signature = SshWireFormat.join(ascii(algorithm), raw);
+    byte[] fields =
+        SshWireFormat.join(publicKey, ascii(NAMESPACE), new byte[0], ascii("sha512"), signature);
+    ByteBuffer whole = ByteBuffer.allocate(MAGIC.length + VERSION.length + fields.length);
+    whole.put(MAGIC).put(VERSION).put(fields);
+    return ifValid(statement, Base64.getEncoder().encodeToString(whole.array()));
+  }
+
   private static byte[] signed(String hash, byte[] message) throws GeneralSecurityException {
     byte[] digest = MessageDigest.getInstance(hash.replace("sha", "SHA-")).digest(message);
     byte[] fields = SshWireFormat.join(ascii(NAMESPACE), new byte[0], ascii(hash), digest);

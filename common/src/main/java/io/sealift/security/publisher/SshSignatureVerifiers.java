@@ -110,10 +110,7 @@ final class SshSignatureVerifiers {
         new ECPoint(
             new BigInteger(1, point, 1, length), new BigInteger(1, point, 1 + length, length));
     return (algorithm, signature, message) -> {
-      AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
-      curve.init(new ECGenParameterSpec("secp%dr1".formatted(bits)));
-      ECPublicKeySpec key =
-          new ECPublicKeySpec(place, curve.getParameterSpec(ECParameterSpec.class));
+      ECPublicKeySpec key = new ECPublicKeySpec(place, curve(bits));
       SshWireFormat numbers = new SshWireFormat(signature);
       ByteBuffer pair =
           ByteBuffer.allocate(2 * length)
@@ -122,11 +119,21 @@ final class SshSignatureVerifiers {
       numbers.requireEnd();
       return algorithm.equals(type)
           && verifies(
-              "SHA%dwithECDSAinP1363Format".formatted(Math.min(bits, 512)),
+              ecdsaAlgorithm(bits),
               KeyFactory.getInstance("EC").generatePublic(key),
               pair.array(),
               message);
     };
+  }
+
+  static ECParameterSpec curve(int bits) throws GeneralSecurityException {
+    AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+    curve.init(new ECGenParameterSpec("secp%dr1".formatted(bits)));
+    return curve.getParameterSpec(ECParameterSpec.class);
+  }
+
+  static String ecdsaAlgorithm(int bits) {
+    return "SHA%dwithECDSAinP1363Format".formatted(Math.min(bits, 512));
   }
 
   private static byte[] padded(BigInteger number, int length) {

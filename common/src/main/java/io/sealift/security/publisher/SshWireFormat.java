@@ -33,7 +33,17 @@ final class SshWireFormat {
   }
 
   byte[] next() {
-    return take(ByteBuffer.wrap(take(Integer.BYTES)).getInt());
+    return take(nextInt());
+  }
+
+  int nextInt() {
+    return ByteBuffer.wrap(take(Integer.BYTES)).getInt();
+  }
+
+  void skip(int fields) {
+    for (int i = 0; i < fields; i++) {
+      var unused = next();
+    }
   }
 
   String nextText() {

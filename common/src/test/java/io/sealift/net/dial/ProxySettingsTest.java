@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,5 +51,13 @@ class ProxySettingsTest {
                     .proxyFor(URI.create("https://a.example")))
         .hasMessageStartingWith("HTTPS_PROXY: must be")
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void allProxyCountsOnlyForAnHttpProxy() throws IOException {
+    URI target = URI.create("https://north.example");
+
+    assertThat(new ProxySettings(Map.of("all_proxy", "http://p:1")).proxyFor(target)).isPresent();
+    assertThat(new ProxySettings(Map.of("ALL_PROXY", "socks5://p:1")).proxyFor(target)).isEmpty();
   }
 }

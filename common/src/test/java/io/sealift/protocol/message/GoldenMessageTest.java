@@ -117,7 +117,8 @@ class GoldenMessageTest {
                 at,
                 at.plusSeconds(60),
                 Optional.of(new UntrustedText("no route")))),
-        List.of(new UntrustedText("INFO region agent ready")));
+        List.of(new UntrustedText("INFO region agent ready")),
+        Optional.empty());
   }
 
   private static <M> Stream<Golden<?>> of(Class<M> family, List<M> messages) {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -104,6 +105,13 @@ public final class SiteDiagnosisStore {
         asked.plus(ANSWER_TIME).isAfter(now)
             && answers < Math.min(MOST_AGENTS, agents.aliveIn(region, now).size());
     return new RegionLogsJson(region, isWaiting, results);
+  }
+
+  /** Returns the time zone in the region's newest diagnosis, also while the site is offline. */
+  public Optional<String> zone(RegionId region) {
+    return known.getOrDefault(region, List.of()).stream()
+        .findFirst()
+        .flatMap(newest -> newest.report().zone());
   }
 
   private AgentLogJson json(ReceivedDiagnosis received, Instant asked, Instant now) {

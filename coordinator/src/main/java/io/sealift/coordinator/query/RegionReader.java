@@ -109,7 +109,8 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         settings.calendar(),
         settings.calendar().rateAt(now),
         settings.maxOfflineSeconds(),
-        settings.sendCalendar().map(calendar -> sendLimit(calendar, alive, now)));
+        settings.sendCalendar().map(calendar -> sendLimit(calendar, alive, now)),
+        agents.diagnoses().zone(region));
   }
 
   private static RegionJson.SendLimit sendLimit(

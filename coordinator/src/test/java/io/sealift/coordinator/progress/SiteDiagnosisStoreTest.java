@@ -10,6 +10,7 @@ import io.sealift.protocol.message.UntrustedText;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +30,8 @@ class SiteDiagnosisStoreTest {
               0,
               List.of(),
               List.of(),
-              List.of(new UntrustedText("full\"\nrun $(this)"))),
+              List.of(new UntrustedText("full\"\nrun $(this)")),
+              Optional.of("Asia/Tokyo")),
           NOW);
     }
     first.persistIn(work).close();
@@ -45,6 +47,7 @@ class SiteDiagnosisStoreTest {
               assertThat(agent.log()).containsExactly("\"full?run (this)\"");
             });
 
+    assertThat(next.diagnoses().zone(SOUTH)).contains("Asia/Tokyo");
     next.follow(Region.configured(SOUTH).removed(), NOW);
     saving.close();
     assertThat(next.diagnoses().of(SOUTH, NOW).agents()).isEmpty();

@@ -1,6 +1,7 @@
 package io.sealift.agent.diagnosis;
 
 import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.ReadableTime;
 import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.SecretRedactor;
@@ -161,7 +162,8 @@ public final class DiagnosisSender {
             .map(redaction::redact)
             .toList(),
         notes.absences(),
-        DiagnosticState.tail(notes.log(), logCharacters));
+        DiagnosticState.tail(notes.log(), logCharacters),
+        ReadableTime.machineZone());
   }
 
   /**

@@ -6,7 +6,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
-import io.sealift.client.SavedContexts;
 import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.LastFollowResult;
@@ -174,7 +173,7 @@ public final class ImageFollowCommand extends ClientCommand {
 
   private void follow(ApiClient client, ImageFollowConfig entry)
       throws IOException, InterruptedException, CommandFailure {
-    HostCommandRunner programs = new HostCommandRunner(directoryOf(entry), environment());
+    HostCommandRunner programs = new HostCommandRunner(paths().work(entry), environment());
     VmTemplatePlatform platform = entry.platform(programs, notes());
     if (!once && !SystemdFollowTimers.isPossible()) {
       throw CommandFailure.refused(
@@ -208,7 +207,7 @@ public final class ImageFollowCommand extends ClientCommand {
                   cache,
                   platform,
                   region,
-                  new RollbackGuard(decisionsOf(entry), entry, acceptsOlder, notes()),
+                  new RollbackGuard(paths().decisions(entry), entry, acceptsOlder, notes()),
                   environment().containsKey(SystemdFollowTimers.BY_TIMER),
                   notes())
               .run();
@@ -232,6 +231,10 @@ public final class ImageFollowCommand extends ClientCommand {
    * Installs the systemd timer without creating a template, because the region has lost the image.
    * The timer then picks up the next version.
    */
+  private FollowPaths paths() {
+    return new FollowPaths(environment());
+  }
+
   private void installWithoutPass(
       ApiClient client, ImageFollowConfig entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
@@ -268,21 +271,6 @@ public final class ImageFollowCommand extends ClientCommand {
 
   private static Remedy stopping(String purpose, ImageFollowConfig entry) {
     return Remedy.of(purpose, "image follow", FollowOptions.naming(entry, "--stop"));
-  }
-
-  private Path directoryOf(ImageFollowConfig entry) {
-    String home = environment().getOrDefault("HOME", System.getProperty("user.home"));
-    String cache = environment().getOrDefault("XDG_CACHE_HOME", "");
-    return Path.of(cache.isBlank() ? home + "/.cache" : cache, "sealift", "follow", entry.id())
-        .toAbsolutePath();
-  }
-
-  /** Returns the {@link RollbackGuard}'s state file, preferably outside the deletable cache. */
-  private Path decisionsOf(ImageFollowConfig entry) {
-    return SavedContexts.directory(environment())
-        .map(own -> own.resolve("follow"))
-        .orElseGet(() -> directoryOf(entry))
-        .resolve(entry.id() + ".json");
   }
 
   private void install(ApiClient client, ImageFollowConfig entry, HostCommandRunner programs)
@@ -332,8 +320,8 @@ public final class ImageFollowCommand extends ClientCommand {
       return saved.get();
     } else if (options.namesPlace()) {
       ImageFollowConfig entry = typed(client);
-      if (!SystemdFollowTimers.has(entry) && Files.isDirectory(directoryOf(entry))) {
-        return new Saved(entry, directoryOf(entry).toString(), Optional.empty());
+      if (!SystemdFollowTimers.has(entry) && Files.isDirectory(paths().work(entry))) {
+        return new Saved(entry, paths().work(entry).toString(), Optional.empty());
       }
     }
     throw CommandFailure.notFound(
@@ -358,7 +346,7 @@ public final class ImageFollowCommand extends ClientCommand {
         warn("cannot look for an unfinished template: " + e.getMessage());
       }
       Directories.delete(programs.directory());
-      Files.deleteIfExists(decisionsOf(entry));
+      Files.deleteIfExists(paths().decisions(entry));
     }
     printout.result(entry);
     printout.line(

@@ -4,6 +4,7 @@ import io.sealift.cli.argument.PriorityConverter;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.JobApi;
 import java.io.IOException;
 import java.util.Optional;
@@ -41,5 +42,8 @@ public final class JobLimitCommand extends ClientCommand {
         new JobApi.JobLimit(Optional.ofNullable(maxRate), Optional.ofNullable(priority));
     printout.result(client.call(JobApi.LIMIT_JOB.of(jobId), limit));
     printout.line("changed " + jobId);
+    if (maxRate != null && maxRate > 0) {
+      note("Each target receives at most %s.".formatted(QuantityFormat.linkRate(maxRate)));
+    }
   }
 }

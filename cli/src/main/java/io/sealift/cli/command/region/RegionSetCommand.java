@@ -8,6 +8,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
 import io.sealift.protocol.api.BandwidthCalendar;
@@ -15,14 +16,17 @@ import io.sealift.protocol.api.BandwidthCalendar.RateWindow;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionApi.RegionsChange;
 import io.sealift.protocol.api.RegionChange;
+import io.sealift.protocol.api.RegionChangeBuilder;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.api.ScrubJson;
 import io.sealift.protocol.api.WeeklyHours;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -57,8 +61,8 @@ public final class RegionSetCommand extends ClientCommand {
       names = "--max-rate",
       paramLabel = "RATE",
       description =
-          "Bytes per second from other regions, outside the periods of --during: as 20MiB, off, or"
-              + " none for no limit.")
+          "The most that the region receives per second, outside the periods of --during: as 20MiB,"
+              + " 20Mbit, off, or none for no limit.")
   private @Nullable String maxRate;
 
   @Option(
@@ -84,7 +88,7 @@ public final class RegionSetCommand extends ClientCommand {
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "Time zone of the periods, as Europe/Berlin. At first UTC.")
+      description = "Time zone of the periods, as Europe/Berlin. At first that of the site.")
   private @Nullable String zone;
 
   @Option(
@@ -146,7 +150,7 @@ public final class RegionSetCommand extends ClientCommand {
         RegionResolver.requireKnown(client, region);
       }
     } else {
-      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(regions, change));
+      apply(client, change);
     }
     List<RegionJson> changed =
         client.call(RegionApi.LIST_REGIONS).regions().stream()
@@ -159,6 +163,9 @@ public final class RegionSetCommand extends ClientCommand {
               .formatted(changed.size() - 1, program().command("region list")));
     } else {
       changed.forEach(region -> print(region, onlyShows));
+    }
+    if (change.maxBytesPerSecond().isPresent() && maxSendRate == null) {
+      note("This limits only what a region receives. For its uplink, use --max-send-rate.");
     }
     if (via != null && !via.equals(NONE)) {
       note(
@@ -177,6 +184,45 @@ public final class RegionSetCommand extends ClientCommand {
             : sites()
                 .warnOfLaggingSites(
                     region -> regions.contains(region.value()), "keeps its earlier offline limit"));
+  }
+
+  /** Sends one request for each time zone that the regions get. */
+  private void apply(ApiClient client, RegionChange change)
+      throws IOException, InterruptedException {
+    Map<String, String> zones = new HashMap<>();
+    if (zone == null
+        && Stream.concat(windows.stream(), sendWindows.stream())
+            .anyMatch(text -> !text.equals(NONE))) {
+      for (RegionJson region : client.call(RegionApi.LIST_REGIONS).regions()) {
+        if (hasNoZone(region)) {
+          zones.put(region.region().value(), region.machineZone().orElse(""));
+        }
+      }
+    }
+    // Regions that keep their zone come first, so that an unknown name changes nothing.
+    List<String> keeping = regions.stream().filter(name -> !zones.containsKey(name)).toList();
+    if (!keeping.isEmpty()) {
+      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(keeping, change));
+    }
+    for (String own :
+        regions.stream().filter(zones::containsKey).map(zones::get).distinct().toList()) {
+      List<String> group = regions.stream().filter(name -> own.equals(zones.get(name))).toList();
+      String chosen = own.isEmpty() ? ReadableTime.machineZone().orElse("UTC") : own;
+      RegionChange local = RegionChangeBuilder.builder(change).zone(Optional.of(chosen)).build();
+      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(group, local));
+      if (own.isEmpty()) {
+        warn(
+            "no local time zone is known for %s, so the periods count in %s; to change that, add --zone"
+                .formatted(group.size() == 1 ? group.get(0) : group.size() + " regions", chosen));
+      }
+    }
+  }
+
+  /** Whether the region still has the initial zone, and no period depends on it. */
+  private static boolean hasNoZone(RegionJson region) {
+    return region.calendar().zone().equals(BandwidthCalendar.UNLIMITED.zone())
+        && region.calendar().windows().isEmpty()
+        && region.sendLimit().stream().allMatch(send -> send.calendar().windows().isEmpty());
   }
 
   private RegionChange change() throws CommandFailure {
@@ -241,7 +287,7 @@ public final class RegionSetCommand extends ClientCommand {
           name + " fetches " + region.via().map(hub -> "from its hub " + hub).orElse("directly"));
     }
     if (all || maxRate != null || zone != null || !windows.isEmpty()) {
-      print("bandwidth of region " + name, region.limitBytesPerSecond(), region.calendar());
+      print("receive limit of region " + name, region.limitBytesPerSecond(), region.calendar());
     }
     if (all
         || maxSendRate != null
@@ -267,17 +313,17 @@ public final class RegionSetCommand extends ClientCommand {
   }
 
   private void print(String subject, Optional<Long> rateNow, BandwidthCalendar calendar) {
-    printout.line("%s now: %s".formatted(subject, limit(rateNow)));
+    printout.line("%s now: %s".formatted(subject, withBits(rateNow)));
     for (RateWindow window : calendar.windows()) {
       printout.line(
           "  %s %s: %s"
               .formatted(
                   window.hours().text(),
                   calendar.zone(),
-                  limit(Optional.of(window.bytesPerSecond()))));
+                  withBits(Optional.of(window.bytesPerSecond()))));
     }
     if (!calendar.windows().isEmpty()) {
-      printout.line("  at other times: " + limit(calendar.maxBytesPerSecond()));
+      printout.line("  at other times: " + withBits(calendar.maxBytesPerSecond()));
     }
   }
 
@@ -291,6 +337,10 @@ public final class RegionSetCommand extends ClientCommand {
   public static String limit(Optional<Long> rate) {
     return rate.map(bytes -> bytes == 0 ? "no copies" : QuantityFormat.perSecond(bytes))
         .orElse("no limit");
+  }
+
+  private static String withBits(Optional<Long> rate) {
+    return rate.filter(bytes -> bytes > 0).map(QuantityFormat::linkRate).orElse(limit(rate));
   }
 
   private static String settings(ScrubJson scrub) {

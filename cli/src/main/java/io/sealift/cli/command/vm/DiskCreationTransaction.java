@@ -11,6 +11,7 @@ import io.sealift.runtime.file.SidecarPath;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ final class DiskCreationTransaction implements AutoCloseable {
     }
     for (VmDiskFile disk : disks) {
       try {
-        temporary.add(Files.createLink(disk.path(), unfinished(disk.path())));
+        temporary.add(giveFinalName(disk.path()));
       } catch (FileAlreadyExistsException e) {
         throw taken(disk.path(), disk.path());
       }
@@ -110,6 +111,19 @@ final class DiskCreationTransaction implements AutoCloseable {
     }
     held.clear();
     temporary.retainAll(disks.stream().map(disk -> unfinished(disk.path())).toList());
+  }
+
+  /**
+   * Prefers a hard link, which refuses an existing name atomically. FAT, SMB and many FUSE mounts
+   * have none, and report that with different errors. A move checks the name just before it
+   * renames.
+   */
+  static Path giveFinalName(Path disk) throws IOException {
+    try {
+      return Files.createLink(disk, unfinished(disk));
+    } catch (FileSystemException | UnsupportedOperationException e) {
+      return Files.move(unfinished(disk), disk);
+    }
   }
 
   @Override

@@ -23,9 +23,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -89,12 +89,16 @@ record VmDiskFile(Path path, KeyFile content) {
     }
   }
 
-  /** Writes {@code FILE.key} next to the disk. Returns false if that file exists already. */
+  /**
+   * Writes {@code FILE.key} next to the disk, whose path the caller must have reserved. Returns
+   * false if that file exists already.
+   */
   boolean createKeyFile() throws IOException {
-    return AtomicFile.create(
-        keyFileOf(path),
-        CODEC.encode(content),
-        PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
+    if (Files.exists(keyFileOf(path), LinkOption.NOFOLLOW_LINKS)) {
+      return false;
+    }
+    AtomicFile.writeShared(keyFileOf(path), CODEC.encode(content));
+    return true;
   }
 
   /**

@@ -40,10 +40,12 @@ function CalendarFields({ name, limit, windows, setWindows }) {
     <p class="field"><button type="button" onClick=${add}>${t('links.' + name + '.add')}</button></p>`;
 }
 
-export function LinkSettings({ region, via, calendar, sendLimit, maxOfflineSeconds, hubs, onClose, onChanged }) {
+export function LinkSettings({ region, via, calendar, sendLimit, machineZone, maxOfflineSeconds, hubs, onClose, onChanged }) {
   const [hub, setHub] = useState(via ?? 'none');
   const [windows, setWindows] = useWindows(calendar);
   const [sendWindows, setSendWindows] = useWindows(sendLimit?.calendar);
+  const hasZone = calendar.zone !== 'UTC' || calendar.windows.length > 0 || sendLimit?.calendar.windows.length > 0;
+  const firstZone = hasZone ? calendar.zone : machineZone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
   const save = async (form) => {
     await changeRegion(region, changeOf(form));
     onClose();
@@ -54,7 +56,7 @@ export function LinkSettings({ region, via, calendar, sendLimit, maxOfflineSecon
       <option value="none">${t('links.direct')}</option>${hubs.map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
     <${CalendarFields} name="rate" limit=${calendar.maxBytesPerSecond} windows=${windows} setWindows=${setWindows} />
     <${CalendarFields} name="sendRate" limit=${sendLimit?.calendar.maxBytesPerSecond} windows=${sendWindows} setWindows=${setSendWindows} />
-    ${windows.length + sendWindows.length > 0 && html`<${Field} id="links-zone" label=${t('links.zone')}><input id="links-zone" name="zone" list="zones" required defaultValue=${calendar.zone} />
+    ${windows.length + sendWindows.length > 0 && html`<${Field} id="links-zone" label=${t('links.zone')}><input id="links-zone" name="zone" list="zones" required defaultValue=${firstZone} />
       <datalist id="zones">${Intl.supportedValuesOf('timeZone').map((zone) => html`<option key=${zone} value=${zone} />`)}</datalist><//>`}
     <${Field} id="links-offline" label=${t('links.offline.hours')} hint=${t('links.offline.hint')}>
       <input id="links-offline" name="offline" type="number" min=${1 / 60} max=${366 * 24} step="any" defaultValue=${maxOfflineSeconds === undefined ? '' : maxOfflineSeconds / HOUR} aria-describedby="links-offline-hint" /><//><//>`;

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -91,9 +92,22 @@ class RecipesIT {
     return DiskImages.write(directory.resolve("built.raw"), 2, seed);
   }
 
+  /** Creates a key as GitLab delivers it: open to all users, and without its last line end. */
+  private static Path signingKey(Path directory) throws IOException {
+    new Workplace(directory, Map.of())
+        .run("ssh-keygen -q -t ed25519 -N '' -f key; truncate -s -1 key; chmod 666 key");
+    return directory.resolve("key");
+  }
+
+  private void assertSigned(Path directory) throws IOException {
+    new Workplace(directory, pushKey).run("sealift image export web -o signed.raw --trust key.pub");
+  }
+
   @Test
   void theStepsForGitHubReleaseAVersion(@TempDir Path directory) throws IOException {
     Path disk = ownBuild(directory, 2);
+    Map<String, String> secrets = new HashMap<>(pushKey);
+    secrets.put("SIGNING_KEY", Files.readString(signingKey(directory)));
 
     for (JsonNode step : yaml("GitHub Actions").requiredAt("/jobs/image/steps")) {
       Workplace runner = new Workplace(directory, Map.of("GITHUB_SHA", "a".repeat(40)));
@@ -103,12 +117,13 @@ class RecipesIT {
                 variable.getKey(),
                 EXPRESSION
                     .matcher(variable.getValue().asText())
-                    .replaceAll(name -> Objects.requireNonNull(pushKey.get(name.group(1)))));
+                    .replaceAll(name -> Objects.requireNonNull(secrets.get(name.group(1)))));
       }
       runner.run(List.of(step.path("run").asText()));
     }
 
     owner.assertExportIsSame("web", "west", disk);
+    assertSigned(directory);
   }
 
   @Test
@@ -117,6 +132,7 @@ class RecipesIT {
 
     new Workplace(directory, pushKey)
         .with("CI_COMMIT_SHA", "b".repeat(40))
+        .with("SIGNING_KEY", signingKey(directory).toString())
         .run(
             yaml("GitLab")
                 .requiredAt("/image-web/script")
@@ -125,6 +141,7 @@ class RecipesIT {
                 .toList());
 
     owner.assertExportIsSame("web", "west", disk);
+    assertSigned(directory);
   }
 
   @Test

@@ -107,7 +107,7 @@ class SiteTrafficIT {
     ZonedDateTime edge =
         ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(95).truncatedTo(ChronoUnit.MINUTES);
     sealift(
-        "region set hub --max-rate 6MiB --during %s-%s=2MiB"
+        "region set hub --max-rate 6MiB --zone UTC --during %s-%s=2MiB"
             .formatted(edge.toLocalTime(), edge.toLocalTime().plusHours(1)));
 
     double before = assertRate("before the window", samplesUntil(edge), 6 * MIB);

@@ -1,0 +1,59 @@
+package io.sealift.app.layout;
+
+import io.sealift.runtime.privilege.EffectiveUser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Lets a site without IPv4 reach a head office that has both IP versions. Kafka's clients use only
+ * the version of a name's first address, and Java puts IPv4 first. The system's order (RFC 6724)
+ * would be no better for all sites, because it prefers IPv6 even if a firewall blocks that. So
+ * {@code join} records in a marker file if it has connected over IPv6.
+ */
+public final class KafkaIpVersion {
+  private static final String MARKER = "kafka-over-ipv6";
+
+  private KafkaIpVersion() {}
+
+  /** Creates or deletes the marker, for this machine's own address on a connection to Kafka. */
+  public static void save(MachineLayout layout, String ownAddress) throws IOException {
+    Path marker = layout.settings().resolve(MARKER);
+    if (ownAddress.contains(":")) {
+      layout.writeSettings(marker, "# While this file exists, the agent may prefer IPv6.\n");
+    } else {
+      var unused = EffectiveUser.asRoot(() -> Files.deleteIfExists(marker));
+    }
+  }
+
+  /**
+   * Makes Java keep the system's order of addresses if these arguments start the agent or the
+   * doctor of a marked site. Call it first, because Java reads the property only once.
+   */
+  public static void apply(List<String> arguments) {
+    if (isMarked(arguments)) {
+      System.getProperties().putIfAbsent("java.net.preferIPv6Addresses", "system");
+    }
+  }
+
+  static boolean isMarked(List<String> arguments) {
+    if (arguments.isEmpty() || !List.of("region-agent", "doctor").contains(arguments.get(0))) {
+      return false;
+    }
+    Path marker = MachineLayout.PACKAGE.settings().resolve(MARKER);
+    List<String> words =
+        arguments.stream()
+            .flatMap(word -> Stream.of(word.split("(?<=^--config|^--dir)=", 2)))
+            .toList();
+    for (int i = 1; i < words.size(); i++) {
+      if (words.get(i - 1).equals("--config")) {
+        marker = Path.of(words.get(i)).resolveSibling(MARKER);
+      } else if (words.get(i - 1).equals("--dir")) {
+        marker = Path.of(words.get(i), MARKER);
+      }
+    }
+    return Files.exists(marker);
+  }
+}
