@@ -1,6 +1,5 @@
 package io.sealift.app.layout;
 
-import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ public final class KafkaIpVersion {
     if (ownAddress.contains(":")) {
       layout.writeSettings(marker, "# While this file exists, the agent may prefer IPv6.\n");
     } else {
-      var unused = EffectiveUser.asRoot(() -> Files.deleteIfExists(marker));
+      layout.deleteSettings(marker);
     }
   }
 

@@ -157,6 +157,13 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
+  /** Deletes a file that {@link #writeSettings} may have written. */
+  void deleteSettings(Path file) throws IOException {
+    try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
+      Files.deleteIfExists(file);
+    }
+  }
+
   /**
    * Writes the file unless it already has this content. This lets {@code sealift up} get as far as
    * starting Kafka on a full disk, where the error message is more helpful.

@@ -20,11 +20,11 @@ class PrivilegeRulesTest {
       from PathConverter: ExportOutputOptions DiskCreationTransaction BlockDeviceWriter PartialExportFile FilePermissionCopier SocketFile
       from PathConverter: DemoCommand DemoImage DemoScenario TrialDirectoryGuard VmDiskFile
       after RootPathChecks: ClusterFinder TrialClusterStartupLock SiteLoginStore KafkaAdminOptions KnownSitesCache
-      after RootPathChecks: ResumableDownload DownloadDirectory NativeTempDirectoryCheck PartialDownload
+      after RootPathChecks: ResumableDownload DownloadDirectory NativeTempDirectoryCheck PartialDownload SavedContexts
       in the checked cache: TemplateDiskCache HookScriptPlatform ImageFollowCommand IncusPlatform OciRegistryPlatform TarFile
       in a checked site, or as its user: BrokerStorage FreePortFinder JournalRestorer KnownClientAddresses
       in a checked site, or as its user: MachineLayout Role BackedUpSiteFiles SettingsFile
-      new temporary files: SingleClientNbdServer QemuImg StoreSettingsChange BackupDownloader ImportWorkspace
+      new temporary files: SingleClientNbdServer QemuImg StoreSettingsChange BackupDownloader ImportWorkspace PublisherSigningKey
       in /etc, /proc or /sys: BlockDevice DoctorCommand SystemdFollowTimers HostName OutageTracker LocalRegionFinder
       in /etc, /proc or /sys: ProxmoxConfigReader SystemdServices
       in the build or installation: BillOfMaterials ClassTraining ManPages

@@ -22,7 +22,8 @@ import picocli.CommandLine;
 /** The program's own parser reads every command of every page. */
 @Tag("gate")
 class DocumentedCommandsTest {
-  private static final Pattern WORD = Pattern.compile("'[^'\n]*'|\"[^\"\n]*\"|[^\\s'\"#|<>&;)]+");
+  private static final Pattern WORD =
+      Pattern.compile("<\\([^)]*\\)|'[^'\n]*'|\"[^\"\n]*\"|[^\\s'\"#|<>&;)]+");
 
   /**
    * Not the launcher's commands, the user {@code sealift}, or formats as {@code sealift grant v1}.
