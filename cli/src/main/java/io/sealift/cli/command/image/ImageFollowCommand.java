@@ -231,10 +231,6 @@ public final class ImageFollowCommand extends ClientCommand {
    * Installs the systemd timer without creating a template, because the region has lost the image.
    * The timer then picks up the next version.
    */
-  private FollowPaths paths() {
-    return new FollowPaths(environment());
-  }
-
   private void installWithoutPass(
       ApiClient client, ImageFollowConfig entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
@@ -383,5 +379,9 @@ public final class ImageFollowCommand extends ClientCommand {
     }
     printout.result(Map.of("entries", json));
     printout.table(List.of("NAME", "INTO", "REGION", "IMAGE", "LAST PASS", "RESULT"), rows);
+  }
+
+  private FollowPaths paths() {
+    return new FollowPaths(environment());
   }
 }
