@@ -243,7 +243,7 @@
     '/v1/operations': () => list('operations', [{ operationId: 'j-1', kind: 'VERIFICATION', subject: 'web-frontend:9', cancellable: true }, { operationId: 'j-2', kind: 'KEY_ROTATE', subject: 'prod', cancellable: false }]
       .map((each) => ({ ...each, state: 'RUNNING', region: ZURICH, createdAt: ago(HOUR), waitingReason: `region ${ZURICH} is offline` }))),
     '/v1/agents': () => ({ agents }),
-    '/v1/webhooks': () => list('webhooks', [{ webhookId: 'wh-1', origin: 'https://hooks.slack.com', pendingEvents: 0 }, { webhookId: 'wh-2', origin: 'https://chat.example.com:8065', pendingEvents: 3, failure: 'HTTP status 404' }]),
+    '/v1/webhooks': () => list('webhooks', [{ webhookId: 'wh-1', origin: 'https://hooks.slack.com', format: 'SLACK', pendingEvents: 0 }, { webhookId: 'wh-2', origin: 'https://chat.example.com:8065', pendingEvents: 3, failure: 'HTTP status 404' }]),
     '/v1/accounts': () => ({ accounts }),
     '/v1/keys': () => list('keys', keys),
     '/v1/audit': () => list('records', records),

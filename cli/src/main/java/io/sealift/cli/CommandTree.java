@@ -267,10 +267,15 @@ public final class CommandTree {
     notify.add("add", NotifyAddCommand::new);
     notify.add(
         "test",
-        () -> new NotifyTestOrRemoveCommand(TEST_WEBHOOK, "reached"),
+        () ->
+            new NotifyTestOrRemoveCommand(
+                TEST_WEBHOOK,
+                id -> id + " has accepted the message; check that your chat shows it"),
         "Send a test message.");
     notify.add(
-        "remove", () -> new NotifyTestOrRemoveCommand(REMOVE_WEBHOOK, "removed"), "Remove a URL.");
+        "remove",
+        () -> new NotifyTestOrRemoveCommand(REMOVE_WEBHOOK, id -> "removed " + id),
+        "Remove a URL.");
     return notify;
   }
 

@@ -29,7 +29,8 @@ final class NotifyCommandsTest extends WithCoordinator {
       String id = add(receiver.url());
       assertThat(run("notify list").out()).contains(id, receiver.origin());
       assertThat(json("notify list").toString()).doesNotContain(Receiver.SECRET);
-      assertThat(run("notify test " + id).out()).isEqualTo("reached " + id + "\n");
+      assertThat(run("notify test " + id).out())
+          .isEqualTo(id + " has accepted the message; check that your chat shows it\n");
       assertThat(receiver.paths).containsExactly("/hooks/" + Receiver.SECRET);
       receiver.status = 404;
       CliRun failed = run("notify test " + id);
@@ -40,11 +41,34 @@ final class NotifyCommandsTest extends WithCoordinator {
     }
   }
 
+  @Test
+  void aPrivateNtfyGetsItsPasswordWhichIsNeverShown() throws IOException {
+    try (Receiver receiver = new Receiver()) {
+      String id = add(receiver.url().replace("//", "//me:p%40ss@") + " --format ntfy");
+      assertThat(run("notify test " + id).exitCode()).isZero();
+      assertThat(receiver.logins).containsExactly("Basic bWU6cEBzcw==");
+      assertThat(receiver.messages.get(0).asText()).isEqualTo("Sealift: this is a test message.");
+      assertThat(run("notify list").out()).contains(receiver.origin(), "ntfy").doesNotContain("@");
+
+      receiver.status = 403;
+      receiver.answer = "p@ss is wrong";
+      assertThat(run("notify test " + id).err())
+          .contains("HTTP status 403; the receiver reports: \"[hidden] is wrong\"");
+    }
+  }
+
+  @Test
+  void onlyAnUnknownChatGetsAHintAboutTheFormat() {
+    assertThat(run("notify add https://push.example/x").err()).contains("--format");
+    assertThat(run("notify add https://ntfy.sh/x").err()).doesNotContain("--format");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
         "file:///s3cr3t",
-        "https://me:s3cr3t@chat/",
+        "https://me:s3cr3t#@chat/",
+        "https://me:a@s3cr3t/b@chat/",
         "https://chat:70000/s3cr3t",
         "https://a_b/s3cr3t",
         "https://chat/%s3cr3t",
@@ -66,7 +90,13 @@ final class NotifyCommandsTest extends WithCoordinator {
   void statusWarnsOfAFailingUrl() {
     engine.put(
         new Webhook(
-            "wh-1", "https://chat", "sealed", List.of(), List.of(), Optional.of("no answer")));
+            "wh-1",
+            "https://chat",
+            "sealed",
+            List.of(),
+            List.of(),
+            Optional.of("no answer"),
+            Optional.empty()));
     assertThat(run("status").out())
         .contains("Messages to https://chat fail: no answer.", "notify test wh-1");
   }

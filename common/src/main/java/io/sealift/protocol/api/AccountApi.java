@@ -55,12 +55,22 @@ public final class AccountApi {
   public static final ApiRoute<Empty, Empty> REMOVE_WEBHOOK =
       ApiRoute.delete("/v1/webhooks/:webhookId", Empty.class);
 
-  public record NewWebhook(String url) {}
+  /**
+   * A receiver of notifications.
+   *
+   * @param url may contain {@code USER:PASSWORD@} for Basic authentication
+   * @param format chosen by the URL if absent
+   */
+  public record NewWebhook(String url, Optional<WebhookFormat> format) {}
 
   public record WebhooksJson(List<WebhookJson> webhooks) {}
 
   public record WebhookJson(
-      String webhookId, String origin, int pendingEvents, Optional<String> failure) {}
+      String webhookId,
+      String origin,
+      int pendingEvents,
+      Optional<String> failure,
+      Optional<OpenEnum<WebhookFormat>> format) {}
 
   public record AccountsJson(List<AccountJson> accounts) {}
 

@@ -19,6 +19,7 @@ import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.IdSource;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.TicketSigner;
@@ -54,7 +55,7 @@ public record ApiServices(
     IdSource ids,
     InstantSource clock) {
   WebhookClient webhooks() {
-    return new WebhookClient(accessKeys.sealer(), ids);
+    return new WebhookClient(accessKeys.sealer(), ids, new ProxySettings(System.getenv()));
   }
 
   ProblemMonitor newProblemList() {

@@ -8,19 +8,22 @@ import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
 import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.dial.Urls;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.api.WebhookFormat;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.security.tls.SystemTrustStore;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,20 +32,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 
 /**
  * Encrypts webhook URLs for the journal, and posts messages to them. The URLs are secrets, so no
  * other class decrypts them. Thread-safe.
+ *
+ * @param proxies the proxies that the coordinator's environment names
  */
-public record WebhookClient(SecretSealer sealer, IdSource ids) {
+public record WebhookClient(SecretSealer sealer, IdSource ids, ProxySettings proxies) {
   /**
    * The timeout of a delivery. It must be shorter than the command line's request timeout, so that
    * a test of a webhook can report the failure.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
-
-  private static final int MOST_EVENTS = 10;
 
   /**
    * The maximum number of follow-on problems listed in one event. Events must be small, because the
@@ -53,71 +55,75 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
   private static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /**
-   * The accepted webhook URLs. A {@code user:password@} part is refused, because the HTTP client
-   * would silently drop it.
+   * The accepted webhook URLs; the two groups form the origin. After a password, a second "@" is
+   * refused, because a part of an unescaped password would otherwise be shown as the host.
    */
   private static final Pattern URL =
-      Pattern.compile("(https?://[^/?#@]{1,255})([/?][!-~]{0,2000})?");
+      Pattern.compile(
+          "(https?://)(?:[^/?#@]{1,500}@(?!.*@))?([^/?#@]{1,255})(?:[/?][!-~]{0,2000})?");
 
   /**
    * Creates a webhook record with a new id. The URL is a secret, so it is stored encrypted; only
    * its scheme, host and port stay readable.
    *
-   * @throws RefusedException with {@code INVALID} unless the URL is an HTTP or HTTPS URL without
-   *     user and password
+   * @param format empty to choose the format by the URL
+   * @throws RefusedException with {@code INVALID} unless the URL is an HTTP or HTTPS URL
    */
-  public Webhook create(String url) {
+  public Webhook create(String url, Optional<WebhookFormat> format) {
     Matcher parts = URL.matcher(url);
     try {
       if (parts.matches() && new URI(url).parseServerAuthority().getPort() < 1 << 16) {
         String id = "wh-" + ids.next();
+        String origin = parts.group(1) + parts.group(2);
+        var chosen = Optional.of(format.orElseGet(() -> ChatFormats.detect(URI.create(url))));
         return new Webhook(
-            id, parts.group(1), sealer.seal(id, url), List.of(), List.of(), Optional.empty());
+            id, origin, sealer.seal(id, url), List.of(), List.of(), Optional.empty(), chosen);
       }
     } catch (URISyntaxException e) {
       // The exception is dropped, because its message contains the secret URL.
     }
-    throw RefusedException.invalid("url", "must be http(s)://HOST/PATH, without user or password");
+    throw RefusedException.invalid(
+        "url",
+        "must be http(s)://[USER:PASSWORD@]HOST/PATH; percent-encode special characters, such as"
+            + " %40 for @");
   }
 
-  /**
-   * Posts the events to the webhook. Completes with the reason of a failure, or empty on success.
-   */
-  public CompletableFuture<Optional<String>> post(Webhook hook, List<Event> events) {
+  /** Posts the events to the webhook. Completes with the failure, or empty on success. */
+  public CompletableFuture<Optional<WebhookFailure>> post(Webhook hook, List<Event> events) {
     Optional<URI> url = sealer.unseal(hook.webhookId(), hook.sealedUrl()).map(URI::create);
     if (url.isEmpty()) {
-      return CompletableFuture.completedFuture(Optional.of("secrets.key cannot decrypt its URL"));
+      return CompletableFuture.completedFuture(
+          Optional.of(new WebhookFailure("secrets.key cannot decrypt its URL", Optional.empty())));
     }
 
-    String body = StrictJson.text(Map.of("text", text(events), "events", events));
-    return send(url.get(), body)
+    WebhookFormat format = hook.effectiveFormat();
+    List<String> texts = events.stream().map(WebhookClient::line).toList();
+    return send(url.get(), ChatFormats.contentType(format), ChatFormats.body(format, texts, events))
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .thenApply(BufferedResponse::status)
-        .thenApply(
-            status ->
-                status / 100 == 2 ? Optional.<String>empty() : Optional.of("HTTP status " + status))
-        // Use a fixed text, because the exception's message may contain the secret URL.
-        .exceptionally(
-            e -> Optional.of(e.getCause() instanceof SSLException ? tlsFailure() : "no answer"));
+        .thenApply(response -> WebhookFailure.of(response, format, url.get()))
+        .exceptionally(e -> Optional.of(WebhookFailure.of(e, url.get())));
   }
 
-  private static String tlsFailure() {
-    try {
-      var unused = SystemTrustStore.ofProcess().authorities();
-      return "TLS failed";
-    } catch (IOException e) {
-      return "TLS failed: the head office trusts no authority";
+  private CompletableFuture<BufferedResponse> send(URI url, String contentType, byte[] body) {
+    Map<String, String> headers = new HashMap<>(Map.of("content-type", contentType));
+    if (url.getRawUserInfo() != null) {
+      headers.put("Authorization", Urls.basic(Urls.credentials(url.getRawUserInfo())));
     }
-  }
-
-  private static CompletableFuture<BufferedResponse> send(URI url, String body) {
     try {
-      var server = HttpTarget.of(url, Optional.empty(), ProxySettings.NONE);
-      return new HttpCall("POST", url, Map.of("content-type", "application/json"), server, TIMEOUT)
-          .fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
+      var server = HttpTarget.of(url, Optional.empty(), proxiesFor(url));
+      return new HttpCall("POST", url, headers, server, TIMEOUT).fetch(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Java's properties, such as {@code https.proxyHost}, override the environment. */
+  private ProxySettings proxiesFor(URI url) {
+    Proxy proxy = ProxySelector.getDefault().select(url).get(0);
+    return proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress at
+        ? new ProxySettings(
+            Map.of(url.getScheme() + "_proxy", at.getHostString() + ":" + at.getPort()))
+        : proxies;
   }
 
   /**
@@ -132,16 +138,6 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
                 .limit(MOST_CONSEQUENCES)
                 .map(one -> one.withDetail(Optional.empty()))
                 .toList());
-  }
-
-  private static String text(List<Event> events) {
-    String lines =
-        events.stream().limit(MOST_EVENTS).map(WebhookClient::line).collect(joining("\n"));
-    int more = events.size() - MOST_EVENTS;
-    // Escape chat markup, so that untrusted names cannot @-mention people or create disguised
-    // links.
-    return lines.replace("&", "&amp;").replace("<", "&lt;").replaceAll("[@\\]]", "$0\u200b")
-        + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
   }
 
   /**

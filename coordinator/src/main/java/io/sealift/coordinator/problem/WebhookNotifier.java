@@ -74,7 +74,8 @@ public final class WebhookNotifier {
       List<Event> done = new ArrayList<>(before.done());
       if (!hook.pending().isEmpty() && !steady.isBefore(nextTry.getOrDefault(id, steady))) {
         nextTry.put(id, steady.plus(PAUSE));
-        Optional<String> failure = client.post(hook, hook.pending()).join();
+        Optional<String> failure =
+            client.post(hook, hook.pending()).join().map(WebhookFailure::summary);
         hook.pending().stream()
             .filter(event -> failure.isEmpty() || event.at().plus(RETRIES).isBefore(now))
             .forEach(done::add);

@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.WebhookFormat;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param announced the problems for which a {@code PROBLEM_BEGAN} event was queued, but no {@code
  *     PROBLEM_ENDED} yet
  * @param failure why the last try failed, while events are pending
+ * @param format empty if release 0.1.0 added the webhook
  */
 @RecordBuilder
 public record Webhook(
@@ -23,7 +25,8 @@ public record Webhook(
     String sealedUrl,
     List<Problem> announced,
     List<Event> pending,
-    Optional<String> failure)
+    Optional<String> failure,
+    Optional<WebhookFormat> format)
     implements Entity, WebhookBuilder.With {
   public static final String KIND = "webhook/";
 
@@ -75,6 +78,11 @@ public record Webhook(
     return state
         .find(Webhook.class, KIND + id)
         .orElseThrow(() -> RefusedException.notFound("webhookId", "there is no " + id));
+  }
+
+  /** Returns the format of the messages. A webhook of release 0.1.0 keeps that release's format. */
+  public WebhookFormat effectiveFormat() {
+    return format.orElse(WebhookFormat.JSON);
   }
 
   @Override

@@ -15,7 +15,9 @@ class VersionMessagesTest {
 
   @Test
   void aChatHearsOfARollback() {
-    Webhook hook = new Webhook("wh-1", "https://chat", "", List.of(), List.of(), Optional.empty());
+    Webhook hook =
+        new Webhook(
+            "wh-1", "https://chat", "", List.of(), List.of(), Optional.empty(), Optional.empty());
     web.cluster.state.apply(hook.key(), hook);
     web.imports(2);
 

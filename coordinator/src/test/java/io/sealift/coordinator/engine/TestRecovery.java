@@ -177,7 +177,8 @@ final class TestRecovery {
             "sealed",
             List.of(problem),
             List.of(release),
-            Optional.of("no answer")));
+            Optional.of("no answer"),
+            Optional.empty()));
     all.put(
         "revocations",
         new Revocations(

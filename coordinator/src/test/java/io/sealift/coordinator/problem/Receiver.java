@@ -1,11 +1,13 @@
 package io.sealift.coordinator.problem;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.sun.net.httpserver.HttpServer;
 import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -16,6 +18,8 @@ public final class Receiver implements AutoCloseable {
   public final List<JsonNode> messages = new CopyOnWriteArrayList<>();
   public final List<String> paths = new CopyOnWriteArrayList<>();
   public volatile int status = 200;
+  public volatile String answer = "";
+  public final List<String> logins = new CopyOnWriteArrayList<>();
   private final HttpServer server;
 
   public Receiver() throws IOException {
@@ -23,13 +27,21 @@ public final class Receiver implements AutoCloseable {
     server.createContext(
         "/",
         exchange -> {
-          JsonNode message = StrictJson.mapper().readTree(exchange.getRequestBody());
+          String body =
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+          var headers = exchange.getRequestHeaders();
+          JsonNode message =
+              "application/json".equals(headers.getFirst("content-type"))
+                  ? StrictJson.mapper().readTree(body)
+                  : new TextNode(body);
+          logins.addAll(headers.getOrDefault("Authorization", List.of()));
           paths.add(exchange.getRequestURI().getPath());
           if (status == 200) {
             messages.add(message);
           }
           exchange.getResponseHeaders().add("location", "/elsewhere");
-          exchange.sendResponseHeaders(status, -1);
+          exchange.sendResponseHeaders(status, 0);
+          exchange.getResponseBody().write(answer.getBytes(StandardCharsets.UTF_8));
           exchange.close();
         });
     server.start();

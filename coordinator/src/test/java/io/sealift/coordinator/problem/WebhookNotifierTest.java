@@ -14,6 +14,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.EngineGeneration;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.TraceParent;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.message.JsonMessageCodec;
@@ -55,8 +56,10 @@ final class WebhookNotifierTest {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     receiver = new Receiver();
-    client = new WebhookClient(SecretSealer.open(directory.resolve("key")), new RandomIdSource());
-    stored = client.create(receiver.url());
+    client =
+        new WebhookClient(
+            SecretSealer.open(directory.resolve("key")), new RandomIdSource(), ProxySettings.NONE);
+    stored = client.create(receiver.url(), Optional.empty());
     notifier = new WebhookNotifier(client, this::save);
   }
 
@@ -243,6 +246,7 @@ final class WebhookNotifierTest {
   @Test
   void eventsWaitForTheReceiverInOrderAndSurviveARestart() {
     receiver.status = 500;
+    receiver.answer = "these words are not stored";
     pass(400, SOUTH);
     release("acme/web:1");
     pass(400);
@@ -278,7 +282,8 @@ final class WebhookNotifierTest {
   @Test
   void aRedirectIsAFailure() {
     receiver.status = 307;
-    assertThat(client.post(stored, List.of()).join()).contains("HTTP status 307");
+    assertThat(client.post(stored, List.of()).join().map(WebhookFailure::summary))
+        .contains("HTTP status 307");
     assertThat(receiver.paths).doesNotContain("/elsewhere");
   }
 
@@ -286,8 +291,9 @@ final class WebhookNotifierTest {
   @Tag("gate")
   void aReceiverThatNeverAnswersIsGivenUp() throws IOException {
     try (ServerSocket silent = new ServerSocket(0)) {
-      Webhook hook = client.create("http://127.0.0.1:" + silent.getLocalPort());
-      assertThat(client.post(hook, List.of()).join()).contains("no answer");
+      Webhook hook = client.create("http://127.0.0.1:" + silent.getLocalPort(), Optional.empty());
+      assertThat(client.post(hook, List.of()).join().map(WebhookFailure::summary))
+          .contains("no answer");
     }
   }
 

@@ -3,20 +3,36 @@ package io.sealift.cli.command.account;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.WebhookFormat;
 import java.io.IOException;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code notify add}: registers a webhook for messages about problems and releases. */
-@Command(description = "Send messages about problems and releases to a URL, as for Slack.")
+@Command(description = "Send messages about problems and releases to a chat's URL.")
 public final class NotifyAddCommand extends ClientCommand {
-  @Parameters(paramLabel = "URL", description = "It is stored encrypted, and never shown again.")
+  @Parameters(
+      paramLabel = "URL",
+      description = "May contain USER:PASSWORD@. It is stored encrypted, and never shown again.")
   private String url = "";
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "One of slack, teams, discord, google, telegram, ntfy, gotify, dingtalk, wecom, feishu"
+              + " or json. Default: chosen by the URL.")
+  private Optional<WebhookFormat> format = Optional.empty();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
-    var added = client.call(AccountApi.ADD_WEBHOOK, new AccountApi.NewWebhook(url));
+    var added = client.call(AccountApi.ADD_WEBHOOK, new AccountApi.NewWebhook(url, format));
     printout.result(added);
     printout.line(added.webhookId());
+    if (format.isEmpty() && added.format().filter(one -> one.is(WebhookFormat.JSON)).isPresent()) {
+      note("this URL gets JSON that Mattermost and Slack read; other chats may need --format");
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Empty;
 import java.io.IOException;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -17,12 +18,12 @@ import picocli.CommandLine.Parameters;
 @Command
 public final class NotifyTestOrRemoveCommand extends ClientCommand {
   private final ApiRoute<Empty, Empty> route;
-  private final String result;
+  private final UnaryOperator<String> result;
 
   @Parameters(paramLabel = "ID", description = "The id from notify list.")
   private String id = "";
 
-  public NotifyTestOrRemoveCommand(ApiRoute<Empty, Empty> route, String result) {
+  public NotifyTestOrRemoveCommand(ApiRoute<Empty, Empty> route, UnaryOperator<String> result) {
     this.route = route;
     this.result = result;
   }
@@ -30,6 +31,6 @@ public final class NotifyTestOrRemoveCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     printout.result(client.call(route.of(UrlPathIdValidator.require("ID", id))));
-    printout.line(result + " " + id);
+    printout.line(result.apply(id));
   }
 }

@@ -42,6 +42,7 @@ import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetStateName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 
 /**
@@ -178,6 +179,10 @@ public record ListCommandDefinition<A, T>(
         List.of(),
         List.of(
             new Column<>("TO", WebhookJson::origin),
+            new Column<>(
+                "FORMAT",
+                hook ->
+                    hook.format().map(one -> one.text().toLowerCase(Locale.ROOT)).orElse("json")),
             new Column<>("PENDING", WebhookJson::pendingEvents),
             new Column<>("FAILURE", hook -> hook.failure().orElse("-")),
             new Column<>("ID", WebhookJson::webhookId)));

@@ -5,9 +5,11 @@ import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.problem.WebhookClient;
+import io.sealift.coordinator.problem.WebhookFailure;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.WebhookJson;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
@@ -39,12 +41,15 @@ public record WebhooksResource(WebhookClient client) {
     if (call.read(Webhook::all).size() >= MOST) {
       throw RefusedException.forbidden("url", "there are %d already; remove one".formatted(MOST));
     }
-    Webhook hook = client.create(call.body(AccountApi.NewWebhook.class).url());
+    AccountApi.NewWebhook request = call.body(AccountApi.NewWebhook.class);
+    Webhook hook = client.create(request.url(), request.format());
     call.audit().addValue("origin", hook.origin());
     return call.send(new AccountCommand.AddWebhook(hook), id -> Response.ok(json(hook)));
   }
 
-  /** Sends a test message. */
+  /**
+   * Sends a test message. Success means that the receiver accepted it, not that a chat shows it.
+   */
   private CompletionStage<Response> testWebhook(RestCall call) {
     call.requireAdministrator();
     Webhook hook = call.read(state -> Webhook.require(state, call.id("webhookId", id -> id)));
@@ -53,9 +58,10 @@ public record WebhooksResource(WebhookClient client) {
     return client.post(hook, List.of(test)).thenApply(WebhooksResource::tested);
   }
 
-  private static Response tested(Optional<String> failure) {
+  private static Response tested(Optional<WebhookFailure> failure) {
     if (failure.isPresent()) {
-      throw RefusedException.conflict("", "the test message failed: " + failure.get());
+      throw RefusedException.conflict(
+          "", "the test message failed: " + failure.get().explanation());
     }
     return Response.empty();
   }
@@ -67,6 +73,11 @@ public record WebhooksResource(WebhookClient client) {
   }
 
   private static WebhookJson json(Webhook hook) {
-    return new WebhookJson(hook.webhookId(), hook.origin(), hook.pending().size(), hook.failure());
+    return new WebhookJson(
+        hook.webhookId(),
+        hook.origin(),
+        hook.pending().size(),
+        hook.failure(),
+        Optional.of(OpenEnum.of(hook.effectiveFormat())));
   }
 }

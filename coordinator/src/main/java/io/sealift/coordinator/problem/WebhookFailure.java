@@ -1,0 +1,119 @@
+package io.sealift.coordinator.problem;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sealift.net.dial.Urls;
+import io.sealift.net.http.BufferedResponse;
+import io.sealift.operations.doctor.SecretRedactor;
+import io.sealift.protocol.api.WebhookFormat;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.security.tls.SystemTrustStore;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/**
+ * Why a message did not reach a webhook.
+ *
+ * @param summary a fixed phrase, which is safe to store and to send to other webhooks
+ * @param quotation the words of the receiver or of the connection, without secrets. They are not
+ *     stored, because they may differ at each retry
+ */
+public record WebhookFailure(String summary, Optional<String> quotation) {
+  private static final int MOST_READ = 4096;
+  private static final int MOST_QUOTED = 300;
+  private static final Pattern WEB_PAGE = Pattern.compile("(?i)\\s*<(!doctype html|html)");
+
+  /** Separates a URL's possible secrets. Parameter names and a few common words are none. */
+  private static final Pattern BETWEEN_SECRETS =
+      Pattern.compile("[?&]\\w+=|/(?:message|webhook|workflow)s?(?=[/?])|[/?&:]");
+
+  /** Returns the summary and the quotation as one line. */
+  public String explanation() {
+    return summary + quotation.map(words -> "; " + words).orElse("");
+  }
+
+  /** Returns the failure that a response means, or empty if the receiver accepted the message. */
+  static Optional<WebhookFailure> of(BufferedResponse response, WebhookFormat format, URI url) {
+    JsonNode json = parse(response);
+    boolean isPage = WEB_PAGE.matcher(response.text()).lookingAt();
+    // Some chats refuse with status 200, and so does a login page in front of a chat.
+    boolean hasError =
+        !json.path("ok").asBoolean(true)
+            || json.path(format == WebhookFormat.FEISHU ? "code" : "errcode").asInt() != 0;
+    boolean isSuccess = response.status() / 100 == 2;
+    // The user's own program may answer with any body.
+    if (isSuccess && (format == WebhookFormat.JSON || !(isPage || hasError))) {
+      return Optional.empty();
+    }
+    String status = "HTTP status " + response.status();
+    if (isPage) {
+      return Optional.of(new WebhookFailure(status + " with a web page", Optional.empty()));
+    }
+    String reason =
+        Stream.of("message", "description", "errorDescription", "errmsg", "msg", "error")
+            .map(json::findPath)
+            .filter(JsonNode::isTextual)
+            .map(JsonNode::asText)
+            .findFirst()
+            .orElseGet(() -> json.isMissingNode() ? response.text() : json.toString());
+    String summary = isSuccess ? status + " with an error" : status;
+    return Optional.of(new WebhookFailure(summary, quote("the receiver", reason, url)));
+  }
+
+  /** Returns the failure of a request that got no response. */
+  static WebhookFailure of(Throwable error, URI url) {
+    Throwable cause = Objects.requireNonNullElse(error.getCause(), error);
+    return new WebhookFailure(
+        cause instanceof SSLException ? tlsFailure() : "no answer",
+        quote("the connection", Objects.toString(cause.getMessage(), ""), url));
+  }
+
+  private static String tlsFailure() {
+    try {
+      var unused = SystemTrustStore.ofProcess().authorities();
+      return "TLS failed";
+    } catch (IOException e) {
+      return "TLS failed: the head office trusts no authority";
+    }
+  }
+
+  private static JsonNode parse(BufferedResponse response) {
+    try {
+      return StrictJson.mapper().readTree(response.body());
+    } catch (IOException notJson) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  /** Quotes a text without the URL's secrets, because many servers repeat a refused request. */
+  private static Optional<String> quote(String author, String text, URI url) {
+    SecretRedactor secrets = new SecretRedactor();
+    BETWEEN_SECRETS
+        .splitAsStream(url.getRawPath() + "?" + Objects.toString(url.getRawQuery(), ""))
+        .flatMap(part -> Stream.of(part, Urls.decoded(part)))
+        .forEach(secrets::learn);
+    String words = text;
+    if (url.getRawUserInfo() != null) {
+      String login = Urls.credentials(url.getRawUserInfo());
+      secrets.learn(Urls.basic(login).substring("Basic ".length()));
+      // Unlike the redactor, also hide a short password. Without a password, the user is a token.
+      String password = login.substring(login.indexOf(':') + 1);
+      secrets.learn(password.isEmpty() ? login.replace(":", "") : "");
+      words = password.isEmpty() ? words : words.replace(password, SecretRedactor.HIDDEN);
+    }
+    words = secrets.redact(cut(words, MOST_READ)).replaceAll("\\s+", " ").strip();
+    return words.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new UntrustedText(cut(words, MOST_QUOTED)).by(author));
+  }
+
+  private static String cut(String text, int length) {
+    return text.length() > length ? text.substring(0, length) + "…" : text;
+  }
+}
