@@ -55,6 +55,7 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
         version.regions().stream()
             .filter(copy -> copy.state().is(ImageStatus.AVAILABLE))
             .map(VersionCopy::region)
+            .filter(region -> version.pilots().isEmpty() || version.pilots().contains(region))
             .toList();
     for (RetryLoop retries = new RetryLoop(Backoff.POLL, CATCH_UP_TIMEOUT); ; retries.pause()) {
       Optional<List<SiteJson>> all = applied();

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 /**
  * The versions of one name. Only the owner sees the rule and the shares.
  *
- * @param latest the version that the bare name means; absent if none is released
+ * @param latest the version that the bare name means outside the pilots; absent if none is released
  * @param versions the newest first
  * @param hosts the account's hosts that follow the name; absent if there are none
  */
@@ -36,7 +36,7 @@ public record NameJson(
    * @param keepIn the regions that keep a different number of versions, with that number
    * @param maxWaitSeconds how long releases wait for an absent region; absent for no limit
    * @param graceSeconds the time from the expiry of a version to its deletion
-   * @param manual whether a user must release each version
+   * @param manual whether each version needs an approval: by a user, or after releaseAfterSeconds
    * @param transfer {@code plain}, {@code compact} or {@code full}; absent if the cluster's
    *     settings decide
    * @param held whether releases and retention wait for the confirmation of a restore
@@ -44,6 +44,9 @@ public record NameJson(
    *     if no signature is required
    * @param excluded the regions that were taken out of a rule for all regions; absent if none
    * @param versionCost absent if all regions delete old versions, or no version is finished
+   * @param pilots the regions that use a version before its release; absent if none
+   * @param releaseAfterSeconds how long the pilots use a version before their hosts' reports
+   *     release it; absent if only a user does
    */
   public record Rule(
       boolean allRegions,
@@ -57,7 +60,9 @@ public record NameJson(
       boolean held,
       Optional<List<TrustedKey>> trust,
       Optional<List<RegionId>> excluded,
-      Optional<VersionCost> versionCost) {
+      Optional<VersionCost> versionCost,
+      Optional<List<RegionId>> pilots,
+      Optional<Long> releaseAfterSeconds) {
     public static final long USUAL_WAIT_SECONDS = 24 * 3600;
   }
 

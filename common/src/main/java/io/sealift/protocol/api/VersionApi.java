@@ -81,6 +81,12 @@ public final class VersionApi {
    * @param add regions to add to the rule, or whose key changes
    * @param remove regions to remove from the rule, even if it covers all regions. They get no new
    *     copies, and retention still applies to their images
+   * @param pilots required regions in which the name also means a version that waits for its
+   *     release; sets manual. Replaces all earlier pilots. An empty list also ends
+   *     releaseAfterSeconds
+   * @param releaseAfterSeconds 0 to 31622400 seconds at the pilots, after which a version is
+   *     released if all your hosts there have reported it without an error
+   * @param releaseAfterNever true if only a user releases the pilots' version, as in a new rule
    */
   public record RuleChange(
       String name,
@@ -98,7 +104,10 @@ public final class VersionApi {
       Optional<Boolean> dryRun,
       Optional<List<String>> trust,
       Optional<List<RuleTarget>> add,
-      Optional<List<String>> remove) {}
+      Optional<List<String>> remove,
+      Optional<List<String>> pilots,
+      Optional<Long> releaseAfterSeconds,
+      Optional<Boolean> releaseAfterNever) {}
 
   public record PlannedCopy(int version, RegionId region) {}
 

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param needsUser whether a user must act before the version can reach all required regions
  * @param rollbackObstacles the regions that prevent a rollback to this version
  * @param signatures the oldest first; absent if there are none
+ * @param approval present while the version waits for its approval; only for the owner
  */
 @RecordBuilder
 public record VersionJson(
@@ -37,7 +38,8 @@ public record VersionJson(
     boolean needsUser,
     List<RegionId> rollbackObstacles,
     List<VersionCopy> regions,
-    Optional<List<SignatureJson>> signatures)
+    Optional<List<SignatureJson>> signatures,
+    Optional<Approval> approval)
     implements VersionJsonBuilder.With {
 
   /** The lifecycle state of a version, from its import to its release or withdrawal. */
@@ -91,4 +93,30 @@ public record VersionJson(
       Optional<Long> bytesTransferred,
       Optional<Long> storedBytes)
       implements VersionJsonVersionCopyBuilder.With {}
+
+  /**
+   * The wait of a ready version for its approval.
+   *
+   * @param since when the version became ready; absent if that was not recorded
+   * @param pilots the regions that use it already
+   * @param releaseAt the earliest time of its automatic release; absent if a user must release it
+   * @param obstacles why it has not passed the pilots' test so far, failures first
+   */
+  public record Approval(
+      Optional<Instant> since,
+      List<RegionId> pilots,
+      Optional<Instant> releaseAt,
+      List<ReleaseObstacle> obstacles) {}
+
+  /**
+   * One reason why the pilots' version cannot be released automatically.
+   *
+   * @param failed true if a host has reported an error since the pilots got the version
+   */
+  public record ReleaseObstacle(Optional<RegionId> region, String reason, boolean failed) {}
+
+  /** Returns the regions that use this version before its release. */
+  public List<RegionId> pilots() {
+    return approval.map(Approval::pilots).orElse(List.of());
+  }
 }

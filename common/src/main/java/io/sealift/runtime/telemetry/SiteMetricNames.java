@@ -34,6 +34,14 @@ public final class SiteMetricNames {
 
   @MetricDescription(
       kind = GAUGE,
+      unit = "seconds",
+      tags = "account; image",
+      meaning =
+          "How long the newest ready version has waited for its approval; for at most 200 images.")
+  public static final String VERSION_UNAPPROVED = "sealift.version.unapproved";
+
+  @MetricDescription(
+      kind = GAUGE,
       tags = "region",
       meaning = "Hosts that lack the latest version of an image, by their last reports.")
   public static final String HOSTS_BEHIND = "sealift.hosts.behind";

@@ -7,6 +7,7 @@ import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
@@ -94,6 +95,25 @@ final class ReplicationLagGauges {
     }
     addOldest(backlogs.stream().flatMap(backlog -> backlog.latest().stream()).toList(), now);
     addOldest(hosts, now);
+    for (Version version : view.read(ReplicationLagGauges::unapproved)) {
+      ImageNameId name = version.id().nameId();
+      rows.between(
+          SiteMetricNames.VERSION_UNAPPROVED,
+          Tags.of("account", name.account().value(), "image", name.name()),
+          version.readyAt().orElseThrow(),
+          now);
+    }
+  }
+
+  private static List<Version> unapproved(ClusterState state) {
+    return state.names().withRules().stream()
+        .map(id -> new ImageVersions(state, id))
+        .filter(named -> named.rule().orElseThrow().manual())
+        .flatMap(named -> named.ready().stream())
+        .filter(version -> version.readyAt().isPresent())
+        .sorted(Comparator.comparing(version -> version.readyAt().orElseThrow()))
+        .limit(MAX_NAMED)
+        .toList();
   }
 
   /**
@@ -200,7 +220,7 @@ final class ReplicationLagGauges {
       ImageVersions named = new ImageVersions(state, host.nameId(), host.account());
       int has = host.report().version().orElse(0);
       named
-          .latest()
+          .offeredIn(host.report().region())
           .map(Version::id)
           .filter(latest -> latest.number() != has)
           .map(
@@ -209,18 +229,19 @@ final class ReplicationLagGauges {
                       host.report().region(),
                       host.report().host(),
                       latest,
-                      since(named, has, latest)))
+                      since(named, has, latest, host.report().region())))
           .ifPresent(gaps::add);
     }
     return gaps;
   }
 
-  private static Instant since(ImageVersions named, int has, VersionId latest) {
+  private static Instant since(ImageVersions named, int has, VersionId latest, RegionId region) {
     if (has == 0) {
       return named.createdAt(latest);
     }
     return firstCreated(
-            named, named.releasedAfter(named.id().version(has)).stream().map(named.id()::version))
+            named,
+            named.offeredAfter(named.id().version(has), region).stream().map(named.id()::version))
         // If nothing newer was released, the host has missed a rollback, so count from that.
         .or(() -> lastDecision(named))
         .orElseGet(() -> named.createdAt(latest));

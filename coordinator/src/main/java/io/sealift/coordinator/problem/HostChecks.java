@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
@@ -31,7 +32,7 @@ final class HostChecks {
    * How long a host may lack the latest version before that is a problem. It allows for the host's
    * next poll, the download, and the import into its hypervisor.
    */
-  private static final Duration ALLOWED = Duration.ofHours(1);
+  static final Duration ALLOWED = Duration.ofHours(1);
 
   /**
    * When each host was first seen to lack the latest version, by the engine's clock. The map key is
@@ -204,7 +205,10 @@ final class HostChecks {
           "%s %s %s: %s."
               .formatted(
                   who,
-                  lacking.isPresent() ? "lacks the latest version of" : "cannot follow",
+                  lacking.isPresent()
+                      ? "lacks the %s version of"
+                          .formatted(isTesting(state, first, report.region()) ? "pilot" : "latest")
+                      : "cannot follow",
                   image,
                   report.quotedError().orElse("it has not taken it within an hour"));
       finding =
@@ -225,13 +229,24 @@ final class HostChecks {
           hosts.stream().map(host -> host.report().region()).distinct().toList()) {
         finding.causedBy(
             RootCauseAnalysis.in(
-                region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
+                    region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE)
+                .or(
+                    isTesting(state, first, region)
+                        ? PilotChecks.heldRelease(first.nameId())
+                        : RootCauseAnalysis.NONE));
       }
       // Downgrade to a warning if the hosts report errors but none of them lacks the latest
       // version.
       finding = lacking.isPresent() ? finding : finding.warning();
     }
     return forTheirAccount(finding, hosts);
+  }
+
+  private static boolean isTesting(ClusterState state, FollowingHost host, RegionId region) {
+    return new ImageVersions(state, host.nameId(), host.account())
+        .offeredIn(region)
+        .filter(version -> version.has(Version.Status.READY))
+        .isPresent();
   }
 
   private static ProblemFinding forTheirAccount(ProblemFinding finding, List<FollowingHost> hosts) {

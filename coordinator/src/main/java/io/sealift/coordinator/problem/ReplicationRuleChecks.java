@@ -4,6 +4,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ImageNameReader;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.PilotVersion;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.rules.ReplicationPlanner.Blocked;
 import io.sealift.coordinator.rules.RetainedVersions;
@@ -41,7 +42,7 @@ record ReplicationRuleChecks(
 
   /**
    * Returns the problems of one replication rule, or empty if it has none: the newest version that
-   * cannot be copied without manual action, a blocked release, and a missing signature.
+   * cannot be copied without manual action, a blocked or held release, and a missing signature.
    */
   Optional<List<ProblemFinding>> check(ImageVersions named, RetainedVersions kept) {
     ReplicationPlanner copies =
@@ -58,6 +59,9 @@ record ReplicationRuleChecks(
         .filter(version -> Version.of(state, version).has(Version.Status.CANDIDATE))
         .findFirst()
         .flatMap(candidate -> blockedRelease(candidate, copies))
+        .ifPresent(found::add);
+    PilotVersion.of(named, copies.rule())
+        .flatMap(pilot -> PilotChecks.of(pilot, now))
         .ifPresent(found::add);
     SignatureChecks.of(named).ifPresent(found::add);
     return found.isEmpty() ? Optional.empty() : Optional.of(found);

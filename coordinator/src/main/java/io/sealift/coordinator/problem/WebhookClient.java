@@ -173,6 +173,9 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
           withoutLinks(
               "Sealift: a problem has ended: %s."
                   .formatted(event.problem().orElseThrow().message()));
+      case VERSION_READY ->
+          "Sealift: %s is ready, and waits for its approval."
+              .formatted(event.version().orElseThrow());
       case VERSION_RELEASED -> "Sealift has released %s.".formatted(event.version().orElseThrow());
       case VERSION_WITHDRAWN ->
           "Sealift has withdrawn %s.".formatted(event.version().orElseThrow());

@@ -7,7 +7,6 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.HostReportApi.FollowerState;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -31,10 +30,7 @@ public final class HostVersionStatusResolver {
 
   /** Returns the state from the host's last report, even if its site is absent now. */
   public static FollowerState lastKnownState(ClusterState state, FollowingHost host) {
-    Instant known = host.knownUntil(state);
-    if (host.report().hasTimer()
-        && !host.keepsReporting()
-        && host.heardAt().plus(FollowingHost.SILENCE).isBefore(known)) {
+    if (host.isSilent(state)) {
       return FollowerState.SILENT;
     }
     if (hasWithdrawn(state, host)) {
@@ -42,13 +38,19 @@ public final class HostVersionStatusResolver {
     }
     ImageVersions versions = new ImageVersions(state, host.nameId(), host.account());
     Optional<Integer> has = host.report().version();
-    if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
+    if (has.isPresent()
+        && versions.offeredIn(host.report().region()).map(Version::number).equals(has)) {
       return FollowerState.CURRENT;
     }
     // WAITING means that the host's region has nothing newer to offer. Hence "<=": the region's
     // latest version can be older than the host's, and hosts do not downgrade to it.
     boolean hasAllItCan =
-        has.flatMap(versions::find).isPresent()
+        has.flatMap(versions::find)
+                .filter(
+                    version ->
+                        versions.isOfferedIn(version, host.report().region())
+                            || version.number() > takenBackUpTo(state, host))
+                .isPresent()
             && versions.latestIn(host.report().region()).map(it -> it.version().number()).orElse(0)
                 <= has.get();
     return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;
@@ -69,5 +71,12 @@ public final class HostVersionStatusResolver {
                         .filter(it -> it.has(Version.Status.WITHDRAWN))
                         .isPresent())
         .isPresent();
+  }
+
+  private static int takenBackUpTo(ClusterState state, FollowingHost host) {
+    return ImageNameRecord.of(state, host.nameId())
+        .decided()
+        .map(ImageNameRecord.DecisionCounter::takenBackUpTo)
+        .orElse(0);
   }
 }

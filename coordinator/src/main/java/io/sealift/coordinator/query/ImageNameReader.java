@@ -218,7 +218,9 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                 .orElse(List.of())),
         shown,
         CatalogJsonMapper.signatures(
-            named.signatures(version), ruled.map(rule -> rule.copies().rule())));
+            named.signatures(version), ruled.map(rule -> rule.copies().rule())),
+        ruled.flatMap(
+            rule -> ReplicationRuleJsonMapper.approval(named, rule.copies().rule(), version, now)));
   }
 
   /** Returns a note for users: why an old image is kept, or that only this copy has expired. */

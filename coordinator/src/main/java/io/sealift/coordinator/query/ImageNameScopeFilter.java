@@ -61,10 +61,21 @@ public record ImageNameScopeFilter(AccessScope scope) {
 
   private VersionJson part(VersionJson whole) {
     return whole
+        .withApproval(whole.approval().map(this::part))
         .withWaitsFor(whole.waitsFor().stream().filter(this::shows).toList())
         .withRollbackObstacles(whole.rollbackObstacles().stream().filter(this::shows).toList())
         .withRegions(
             whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
+  }
+
+  private VersionJson.Approval part(VersionJson.Approval whole) {
+    return new VersionJson.Approval(
+        whole.since(),
+        whole.pilots().stream().filter(this::shows).toList(),
+        whole.releaseAt(),
+        whole.obstacles().stream()
+            .filter(one -> one.region().map(scope::covers).orElse(true))
+            .toList());
   }
 
   // Hides the ids, key and remedy of a copy outside the scope. Uses the full constructor, so that a

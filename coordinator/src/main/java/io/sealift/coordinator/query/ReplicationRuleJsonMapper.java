@@ -3,15 +3,19 @@ package io.sealift.coordinator.query;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.rules.PilotVersion;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.UnconfirmedImageName;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.message.TransferMode;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,26 @@ final class ReplicationRuleJsonMapper {
         UnconfirmedImageName.isHeld(state, named.id()),
         trusted.isEmpty() ? Optional.empty() : Optional.of(trusted),
         rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()),
-        VersionGrowth.of(named, rule).map(VersionGrowth::cost));
+        VersionGrowth.of(named, rule).map(VersionGrowth::cost),
+        rule.pilots().map(ReplicationRule.Pilots::regions),
+        rule.releaseAfterSeconds());
+  }
+
+  /** Describes the version's wait for an approval; empty if it does not wait for one. */
+  static Optional<VersionJson.Approval> approval(
+      ImageVersions named, ReplicationRule rule, Version version, Instant now) {
+    if (!rule.manual()
+        || !version.has(Version.Status.READY)
+        || version.number() < named.latest().map(Version::number).orElse(0)) {
+      return Optional.empty();
+    }
+    Optional<PilotVersion> pilot =
+        PilotVersion.of(named, rule).filter(found -> found.version().equals(version));
+    return Optional.of(
+        new VersionJson.Approval(
+            version.readyAt(),
+            pilot.isPresent() ? rule.pilotRegions() : List.of(),
+            pilot.flatMap(found -> found.releaseAt(now)),
+            pilot.map(PilotVersion::obstacles).orElse(List.of())));
   }
 }

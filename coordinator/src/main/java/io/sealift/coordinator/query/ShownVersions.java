@@ -18,6 +18,7 @@ final class ShownVersions {
     return Stream.of(
             all.stream().limit(count),
             named.latest().stream(),
+            named.ready().stream(),
             candidate(named),
             newestOfRegions(named, all))
         .flatMap(versions -> versions);

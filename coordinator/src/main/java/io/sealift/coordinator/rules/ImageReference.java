@@ -185,7 +185,7 @@ public record ImageReference(
 
   /**
    * Returns the referenced image in a region. A reference without a version number resolves to the
-   * newest released version that the region has.
+   * newest released version that the region has, or in a pilot region to a ready one.
    *
    * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code
    *     NOT_FOUND} if the version does not exist or the id belongs to another region
@@ -238,21 +238,32 @@ public record ImageReference(
 
   /**
    * Returns the newest image that these regions have for this reference, a usable one if possible.
+   * A bare name means the pilots' version only if all the regions are pilots.
    *
    * @throws RefusedException as {@link #in} does, if no region has one
    */
   public Image inAnyOf(List<RegionId> regions) {
+    Optional<RegionId> ordinary =
+        regions.stream().filter(region -> !named.pilots().contains(region)).findFirst();
     return regions.stream()
         .flatMap(
             region ->
                 (number.isEmpty()
-                        ? named.latestIn(region)
+                        ? (ordinary.isEmpty() ? named.latestIn(region) : releasedIn(region))
                         : image.or(() -> named.in(version().id(), region)))
                     .stream())
         .max(
             Comparator.<Image>comparingInt(found -> found.version().number())
                 .thenComparing(named::isUsable))
-        .orElseGet(() -> in(regions.get(0)));
+        .orElseGet(() -> in(ordinary.orElse(regions.get(0))));
+  }
+
+  private Optional<Image> releasedIn(RegionId region) {
+    return named
+        .newestFirst()
+        .filter(named::isReleased)
+        .flatMap(version -> named.in(version.id(), region).filter(Image::isFinished).stream())
+        .findFirst();
   }
 
   /**
@@ -278,11 +289,16 @@ public record ImageReference(
 
   /**
    * Returns a warning for the user if the resolved image is withdrawn, or if a name without a
-   * version number resolved to it although a newer version exists.
+   * version number resolved to it although it is unreleased or a newer version exists.
    */
   public Optional<String> notice(Image found) {
     if (Version.of(named.state(), found.version()).has(Version.Status.WITHDRAWN)) {
       return Optional.of(found.version() + " is withdrawn");
+    }
+    if (number.isEmpty() && Version.of(named.state(), found.version()).has(Version.Status.READY)) {
+      return Optional.of(
+          "%s is not released yet; %s uses it as a pilot"
+              .formatted(found.version(), found.region()));
     }
     return named
         .latest()

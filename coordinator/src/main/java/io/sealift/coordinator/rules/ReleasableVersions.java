@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -34,5 +35,17 @@ public record ReleasableVersions(ImageVersions named, ReplicationRule rule) {
    */
   public boolean isAutomatic() {
     return !rule.manual() && !UnconfirmedImageName.isHeld(named.state(), named.id());
+  }
+
+  /** Predicts the versions that the rule releases at this time of day without a user. */
+  public List<Version> due(Instant now) {
+    return isAutomatic()
+        ? complete()
+        : PilotVersion.of(named, rule)
+            .filter(pilot -> pilot.isDue(now) && pilot.obstacles().isEmpty())
+            .map(PilotVersion::version)
+            .filter(complete()::contains)
+            .stream()
+            .toList();
   }
 }

@@ -62,6 +62,7 @@ public record ReplicationRuleValidator(
     places
         .regions(state.regions())
         .forEach(region -> requireHub(reference.named(), region, places::covers, request));
+    Optional<ReplicationRule.Pilots> pilots = pilots(request, places);
     ReplicationRule rule =
         new ReplicationRule(
             places.allRegions(),
@@ -71,14 +72,15 @@ public record ReplicationRuleValidator(
             request.keepIn().map(this::keepIn).orElse(old.keepIn()),
             maxWait(request, old),
             seconds("graceSeconds", request.graceSeconds().orElse(old.graceSeconds())),
-            request.manual().orElse(old.manual()),
+            pilots.isPresent() || request.manual().orElse(old.manual()),
             request
                 .transfer()
                 .map(RequestFieldValidator::transfer)
                 .or(old::transfer)
                 .filter(mode -> mode != TransferMode.AUTO),
             request.trust().map(PublisherSignatureValidator::keys).orElse(old.trust()),
-            places.excluded());
+            places.excluded(),
+            pilots);
     requireTransfer(reference.named(), rule);
     return named.with(Optional.of(rule));
   }
@@ -122,6 +124,44 @@ public record ReplicationRuleValidator(
         request.optional().isPresent()
             ? optional
             : old.optional().stream().filter(rule::covers).toList());
+  }
+
+  /** Returns the new pilots. {@code rule} has the new regions, but still the old pilots. */
+  private Optional<ReplicationRule.Pilots> pilots(RuleChange request, ReplicationRule rule) {
+    List<RegionId> pilots =
+        request.pilots().isPresent() ? regions("pilots", request.pilots()) : rule.pilotRegions();
+    Optional<Long> after =
+        request.releaseAfterSeconds().map(time -> seconds("releaseAfterSeconds", time));
+    boolean never = request.releaseAfterNever().orElse(false);
+    if (after.isPresent() && (never || pilots.isEmpty())) {
+      throw RefusedException.invalid(
+          "releaseAfterSeconds",
+          never
+              ? "must not be given with releaseAfterNever"
+              : "needs pilot regions, whose hosts test each version");
+    }
+    if (pilots.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!request.manual().orElse(true)) {
+      throw RefusedException.invalid("manual", "with pilots, each version needs an approval")
+          .remedy(
+              "to let their hosts give it",
+              "image replicate",
+              request.name(),
+              "--release-after",
+              "4h");
+    }
+    for (RegionId pilot : pilots) {
+      if (!rule.covers(pilot) || rule.optional().contains(pilot)) {
+        throw RefusedException.invalid(
+            "pilots",
+            "the pilot %s must be a region of the rule, and not optional".formatted(pilot));
+      }
+    }
+    return Optional.of(
+        new ReplicationRule.Pilots(
+            pilots, never ? Optional.empty() : after.or(rule::releaseAfterSeconds)));
   }
 
   private List<RegionId> regions(String field, Optional<List<String>> names) {

@@ -237,8 +237,8 @@ final class SiteViewProjector {
                 new Latest(
                     image.imageId(),
                     name.notice(image),
-                    named.releasedAfter(image.version()),
-                    history(named.state(), image.version())));
+                    named.offeredAfter(image.version(), region),
+                    history(named.state(), image.version(), region)));
   }
 
   /**
@@ -246,7 +246,8 @@ final class SiteViewProjector {
    * all of the owner's versions, shared or not, because a version that is shared later would
    * otherwise look deleted.
    */
-  private static VersionWithdrawalHistory history(ClusterState state, VersionId latest) {
+  private static VersionWithdrawalHistory history(
+      ClusterState state, VersionId latest, RegionId region) {
     ImageVersions all = new ImageVersions(state, latest.nameId());
     ImageNameRecord record = ImageNameRecord.of(state, latest.nameId());
     ImageNameRecord.DecisionCounter decided =
@@ -260,6 +261,9 @@ final class SiteViewProjector {
             .filter(version -> version.number() <= decided.takenBackUpTo())
             .filter(version -> version.has(Version.Status.RELEASED) || version.status().isOpen())
             .filter(all::isFinished)
+            // The hosts of a former pilot must go back, although the version is still ready.
+            .filter(
+                version -> !version.has(Version.Status.READY) || all.isOfferedIn(version, region))
             .map(Version::number)
             .toList());
   }

@@ -98,7 +98,7 @@ final class ViewInvalidator {
 
   private static Entity withoutProgress(Entity entity) {
     return entity instanceof Version version
-        ? version.withCopies(List.of()).withExpiredAt(Map.of())
+        ? version.withCopies(List.of()).withExpiredAt(Map.of()).withPilotSince(Optional.empty())
         : entity;
   }
 

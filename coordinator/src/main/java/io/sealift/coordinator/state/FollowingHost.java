@@ -105,4 +105,11 @@ public record FollowingHost(
         .or(() -> ClockReading.of(state).map(ClockReading::engineTime))
         .orElse(heardAt);
   }
+
+  /** Whether the host has a timer, but has not reported for {@link #SILENCE}. */
+  public boolean isSilent(EntityLookup state) {
+    return report.hasTimer()
+        && !keepsReporting()
+        && heardAt.plus(SILENCE).isBefore(knownUntil(state));
+  }
 }

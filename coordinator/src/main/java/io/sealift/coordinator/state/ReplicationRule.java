@@ -26,10 +26,11 @@ import java.util.TreeMap;
  * @param keepIn per-region overrides of {@code keep}
  * @param maxWaitSeconds how long releases wait for an absent region; empty for no limit
  * @param graceSeconds the time from the expiry of a version to its deletion
- * @param manual whether a complete version waits until a user releases it
+ * @param manual whether a complete version waits for an approval; always true with pilots
  * @param transfer how imports and copies send blocks; empty if the cluster's settings decide
  * @param trust one of these keys must have signed a version; empty if no signature is required
  * @param excluded the exceptions to {@code allRegions}
+ * @param pilots empty if no region uses a version before its release
  */
 @RecordBuilder
 public record ReplicationRule(
@@ -43,7 +44,8 @@ public record ReplicationRule(
     boolean manual,
     Optional<TransferMode> transfer,
     List<PublisherKey> trust,
-    List<RegionId> excluded)
+    List<RegionId> excluded,
+    Optional<Pilots> pilots)
     implements ReplicationRuleBuilder.With {
 
   /** The default values for the fields that the request for a new rule omits. */
@@ -59,13 +61,16 @@ public record ReplicationRule(
           false,
           Optional.empty(),
           List.of(),
-          List.of());
+          List.of(),
+          Optional.empty());
 
   public ReplicationRule {
     targets = List.copyOf(targets);
     optional = List.copyOf(optional);
     trust = List.copyOf(trust);
     excluded = List.copyOf(excluded);
+    // A test without any pilot would pass every version.
+    pilots = pilots.filter(some -> !some.regions().isEmpty());
     keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
@@ -73,6 +78,31 @@ public record ReplicationRule(
    * A target region of the replication rule, with the encryption key for new copies in that region.
    */
   public record Target(RegionId region, KeyReference keyReference) {}
+
+  /**
+   * The regions in which the name also means a {@code READY} version, as in a canary release.
+   *
+   * @param releaseAfterSeconds how long they use a version before their hosts' reports release it;
+   *     empty if only a user does
+   */
+  public record Pilots(List<RegionId> regions, Optional<Long> releaseAfterSeconds) {
+    public Pilots {
+      regions = List.copyOf(regions);
+    }
+
+    Pilots without(RegionId region) {
+      return new Pilots(
+          regions.stream().filter(each -> !each.equals(region)).toList(), releaseAfterSeconds);
+    }
+  }
+
+  public List<RegionId> pilotRegions() {
+    return pilots.map(Pilots::regions).orElse(List.of());
+  }
+
+  public Optional<Long> releaseAfterSeconds() {
+    return pilots.flatMap(Pilots::releaseAfterSeconds);
+  }
 
   /**
    * Returns the trusted publisher key that made the signature. Empty if this rule does not trust
@@ -118,6 +148,7 @@ public record ReplicationRule(
     numbers.remove(region);
     return withTargets(others)
         .withKeepIn(numbers)
+        .withPilots(pilots.map(some -> some.without(region)))
         .withExcluded(excluded.stream().filter(each -> !each.equals(region)).toList())
         .withOptional(optional.stream().filter(each -> !each.equals(region)).toList());
   }

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  * @param signatures the verified publisher signatures, oldest first
  * @param createdAt the creation time of the version's first image; set only once that image is
  *     deleted
+ * @param readyAt the time of day since which a {@code READY} version has waited for an approval
+ * @param pilotSince when the test at the present pilots began, in {@code EngineClock}
  */
 @JsonTypeName("image-version")
 @RecordBuilder
@@ -39,7 +41,9 @@ public record Version(
     Map<RegionId, Instant> expiredAt,
     List<Copy> copies,
     List<PublisherSignature> signatures,
-    Optional<Instant> createdAt)
+    Optional<Instant> createdAt,
+    Optional<Instant> readyAt,
+    Optional<Instant> pilotSince)
     implements Entity, VersionBuilder.With {
 
   public static final String KIND = "version/";

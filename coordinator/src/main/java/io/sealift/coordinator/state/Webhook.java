@@ -41,6 +41,7 @@ public record Webhook(
   public enum EventType {
     PROBLEM_BEGAN,
     PROBLEM_ENDED,
+    VERSION_READY,
     VERSION_RELEASED,
     VERSION_WITHDRAWN,
     TEST

@@ -59,6 +59,8 @@ final class ConsequencesTest extends ProblemsFixture {
             Map.of(),
             List.of(),
             List.of(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 

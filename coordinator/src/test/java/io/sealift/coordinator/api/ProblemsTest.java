@@ -95,7 +95,8 @@ final class ProblemsTest extends ProblemsFixture {
             false,
             empty(),
             List.of(),
-            List.of());
+            List.of(),
+            Optional.empty());
     api.cluster.put(
         new ImageNameRecord(
             web.version().nameId(), 1, Optional.of(all), List.of(), Optional.empty()));
@@ -168,7 +169,9 @@ final class ProblemsTest extends ProblemsFixture {
             Map.of(),
             List.of(),
             List.of(),
-            empty()));
+            empty(),
+            Optional.empty(),
+            Optional.empty()));
     assertThat(listed(ALICE_KEY)).isEmpty();
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
     api.cluster.put(new RegionSettings(WEST, empty(), off, empty(), Optional.empty()));

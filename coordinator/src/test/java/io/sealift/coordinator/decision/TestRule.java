@@ -29,6 +29,8 @@ final class TestRule {
   private Optional<List<String>> trust = empty();
   private Optional<List<RuleTarget>> add = empty();
   private Optional<List<String>> remove = empty();
+  private Optional<List<String>> pilots = empty();
+  private Optional<Long> releaseAfter = empty();
 
   TestRule(String name) {
     this.name = name;
@@ -92,6 +94,16 @@ final class TestRule {
     return this;
   }
 
+  TestRule pilots(RegionId... regions) {
+    pilots = Optional.of(Stream.of(regions).map(RegionId::value).toList());
+    return this;
+  }
+
+  TestRule releaseAfter(Duration time) {
+    releaseAfter = Optional.of(time.toSeconds());
+    return this;
+  }
+
   TestRule manual() {
     manual = Optional.of(true);
     return this;
@@ -125,6 +137,9 @@ final class TestRule {
             Optional.empty(),
             trust,
             add,
-            remove));
+            remove,
+            pilots,
+            releaseAfter,
+            empty()));
   }
 }

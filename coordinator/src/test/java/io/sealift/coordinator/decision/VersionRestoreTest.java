@@ -118,6 +118,9 @@ class VersionRestoreTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
     web.stores.backUp();
     restore();
@@ -220,6 +223,9 @@ class VersionRestoreTest {
                 Optional.empty(),
                 empty(),
                 empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

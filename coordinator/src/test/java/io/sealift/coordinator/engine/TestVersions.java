@@ -67,7 +67,8 @@ final class TestVersions {
         true,
         Optional.of(TransferMode.COMPACT),
         List.of(new PublisherKey("SHA256:abc", "ssh-ed25519 AAAA", Optional.of("ci@build"))),
-        List.of(new RegionId("lab")));
+        List.of(new RegionId("lab")),
+        Optional.empty());
   }
 
   static Map<String, Entity> all() {
@@ -129,6 +130,8 @@ final class TestVersions {
             Map.of(TestEntities.SOUTH, TestEntities.AT),
             List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2)),
             List.of(new PublisherSignature("SHA256:abc", "sealift/1/image", "U1NIU0lH")),
-            Optional.of(TestEntities.AT)));
+            Optional.of(TestEntities.AT),
+            Optional.empty(),
+            Optional.empty()));
   }
 }

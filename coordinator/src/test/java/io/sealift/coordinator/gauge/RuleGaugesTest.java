@@ -49,7 +49,8 @@ class RuleGaugesTest {
           false,
           Optional.empty(),
           List.of(),
-          List.of());
+          List.of(),
+          Optional.empty());
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final ClusterStateReplica view = TestRegions.view(EAST, WEST);

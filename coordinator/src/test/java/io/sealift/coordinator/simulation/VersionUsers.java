@@ -161,6 +161,9 @@ final class VersionUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
   }
 
@@ -303,6 +306,9 @@ final class VersionUsers {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),

@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.command.version.ApprovalNotes;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.RegionProgress;
 import io.sealift.cli.terminal.WaitReasonTracker;
@@ -21,6 +22,7 @@ import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -148,8 +150,10 @@ record VersionReleaseWatcher(
     }
     String reference = name + ":" + number;
     return version.state().is(VersionState.READY)
-        ? "%s is ready%s; after your test: %s"
-            .formatted(reference, totals(version), program.command("image release", reference))
+        ? reference
+            + " is ready"
+            + totals(version)
+            + ApprovalNotes.nextStep(reference, version, program, Instant.now())
         : reference + " is released" + totals(version);
   }
 
@@ -213,9 +217,11 @@ record VersionReleaseWatcher(
       show(version, awaited, reasons);
     }
     boolean isManual = rule.filter(NameJson.Rule::manual).isPresent();
-    if (version.state().is(VersionState.READY)
-        && !isManual
-        && rule.filter(NameJson.Rule::held).isPresent()) {
+    boolean waitsOnlyForRule =
+        rule.flatMap(NameJson.Rule::pilots).isPresent()
+            ? version.state().is(VersionState.CANDIDATE) && awaited.isEmpty()
+            : version.state().is(VersionState.READY) && !isManual;
+    if (waitsOnlyForRule && rule.filter(NameJson.Rule::held).isPresent()) {
       throw failure(
           "is not released until an administrator runs: " + program.command("confirm-restore"));
     }

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -117,11 +118,7 @@ public final class ImageReplicateCommand extends ClientCommand {
       description = "Time until an old version is deleted, as 0s, 12h or 7d; at first 24h.")
   private @Nullable Long graceSeconds;
 
-  @Option(
-      names = "--manual",
-      negatable = true,
-      description = "A complete version waits for 'image release', so that you can test it.")
-  private @Nullable Boolean manual;
+  @Mixin private final ApprovalOptions approval = new ApprovalOptions();
 
   @Option(
       names = "--transfer",
@@ -168,6 +165,7 @@ public final class ImageReplicateCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     boolean changes =
         noOptional
+            || approval.isGiven()
             || Stream.of(
                     targets,
                     added,
@@ -176,7 +174,6 @@ public final class ImageReplicateCommand extends ClientCommand {
                     keep,
                     maxWaitSeconds,
                     graceSeconds,
-                    manual,
                     transfer,
                     trust)
                 .anyMatch(Objects::nonNull);
@@ -267,12 +264,15 @@ public final class ImageReplicateCommand extends ClientCommand {
         wait.filter(seconds -> seconds != FOREVER),
         wait.map(seconds -> seconds == FOREVER),
         Optional.ofNullable(graceSeconds),
-        Optional.ofNullable(manual),
+        approval.manual(),
         Optional.ofNullable(transfer).map(TransferMode::word),
         Optional.of(changesNothing),
         trust == null ? Optional.empty() : Optional.of(keys(trust)),
         added == null ? Optional.empty() : Optional.of(targets(client, added)),
-        Optional.ofNullable(removed));
+        Optional.ofNullable(removed),
+        approval.pilots(),
+        approval.releaseAfterSeconds(),
+        approval.releaseAfterNever());
   }
 
   private static List<String> keys(String file) throws IOException, CommandFailure {
@@ -315,6 +315,7 @@ public final class ImageReplicateCommand extends ClientCommand {
   private void print(ReplicationPlan plan) {
     String name = plan.after().name();
     ImageVersionTable.rule(plan.after()).ifPresent(printout::line);
+    ApprovalNotes.of(plan.after(), program(), Instant.now()).forEach(printout::line);
     plan.after().rule().flatMap(NameJson.Rule::versionCost).ifPresent(this::printCost);
     String will = dryRun ? "would" : "will";
     print(plan.copies(), will + " copy " + name, "to", "");

@@ -4,15 +4,11 @@ import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.cli.terminal.RegionProgress;
-import io.sealift.cli.terminal.SoftwareReleaseSummary;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.Plurals;
-import io.sealift.model.ReadableTime;
 import io.sealift.model.ShortList;
-import io.sealift.protocol.api.HostReportApi.FollowerJson;
-import io.sealift.protocol.api.HostReportApi.FollowerState;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.NameJson.RuleRegion;
@@ -91,8 +87,9 @@ final class ImageVersionTable {
     printout.table(table(shown, now, leastLabel + Math.min(spare, longestLabel())));
     List<String> notes = new ArrayList<>();
     names.forEach(named -> rule(named).ifPresent(notes::add));
+    names.forEach(named -> notes.addAll(ApprovalNotes.of(named, printout.program(), now)));
     names.forEach(named -> addBehind(named, notes));
-    names.forEach(named -> addHosts(named, notes, now, columns));
+    names.forEach(named -> HostNotes.add(named, region, notes, now, columns));
     names.forEach(named -> addShares(named, notes));
     addUnreachable(notes);
     rows.forEach(row -> addReasons(row, notes, printout.program(), now));
@@ -159,7 +156,10 @@ final class ImageVersionTable {
   private static String version(VersionJson version) {
     List<String> marks = new ArrayList<>();
     OpenEnum<VersionState> state = version.state();
-    if (version.latest()) {
+    // A pilot site's own list calls its ready version the latest.
+    if (state.is(VersionState.READY) && (version.latest() || !version.pilots().isEmpty())) {
+      marks.add("pilot");
+    } else if (version.latest()) {
       marks.add("latest");
     } else if (state.isAnyOf(
         VersionState.READY, VersionState.SKIPPED, VersionState.WITHDRAWN, VersionState.UNSIGNED)) {
@@ -206,61 +206,6 @@ final class ImageVersionTable {
     if (!regions.isEmpty()) {
       notes.add(named.name() + " is behind in " + ShortList.of(regions));
     }
-  }
-
-  /** Adds a line that counts the hosts with the latest version, and a line for each other host. */
-  private void addHosts(NameJson named, List<String> notes, Instant now, int columns) {
-    List<FollowerJson> hosts =
-        named.hosts().orElse(List.of()).stream()
-            .filter(host -> region.map(host.region().value()::equals).orElse(true))
-            .toList();
-    if (hosts.isEmpty()) {
-      return;
-    }
-    long current = hosts.stream().filter(host -> host.state().is(FollowerState.CURRENT)).count();
-    String latest = named.latest().map(number -> ":" + number).orElse("");
-    long unknown = hosts.stream().filter(host -> host.state().is(FollowerState.UNKNOWN)).count();
-    notes.add(
-        "%s%s is on %d of %s%s"
-            .formatted(
-                named.name(),
-                latest,
-                current,
-                Plurals.of(hosts.size(), "host"),
-                unknown == 0 ? "" : "; %d unknown".formatted(unknown)));
-    for (FollowerJson host : hosts) {
-      if (host.state().is(FollowerState.UNKNOWN)) {
-        notes.add(
-            "  %s in %s (%s): unknown since %s"
-                .formatted(
-                    host.host(),
-                    host.region(),
-                    host.entry(),
-                    ReadableTime.local(host.reportedAt(), now)));
-      } else if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
-        String has = host.version().map(number -> named.name() + ":" + number).orElse("no version");
-        notes.add(
-            "  %s in %s (%s) has %s: %s"
-                .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
-      }
-    }
-    SoftwareReleaseSummary programs = new SoftwareReleaseSummary();
-    hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
-    notes.addAll(programs.ofHosts(columns));
-  }
-
-  private static String why(FollowerJson host, Instant now) {
-    if (host.state().is(FollowerState.WITHDRAWN) && host.error().isEmpty()) {
-      return "that version is withdrawn";
-    }
-    if (host.state().is(FollowerState.SILENT)) {
-      return "its last report came " + QuantityFormat.age(host.reportedAt(), now);
-    }
-    return host.error()
-        .orElse(
-            host.state().is(FollowerState.WAITING)
-                ? "its region is behind"
-                : "waits for its next pass");
   }
 
   private static void addShares(NameJson named, List<String> notes) {
@@ -359,7 +304,7 @@ final class ImageVersionTable {
                             .map(key -> key.name().orElse(key.fingerprint()))
                             .collect(Collectors.joining(" or ")))
             .orElse("")
-        + (rule.manual() ? "; manual release" : "")
+        + ApprovalNotes.ofRule(rule)
         + rule.transfer().map(mode -> "; " + mode + " transfer").orElse("")
         + (rule.held() ? "; releases and deletions wait for confirm-restore" : "");
   }

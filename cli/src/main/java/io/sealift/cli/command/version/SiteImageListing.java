@@ -103,6 +103,7 @@ record SiteImageListing(SiteImageCatalog site, Optional<String> search) {
         false,
         List.of(),
         List.of(copy),
-        image.signatures());
+        image.signatures(),
+        Optional.empty());
   }
 }

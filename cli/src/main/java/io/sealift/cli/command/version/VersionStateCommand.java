@@ -11,6 +11,7 @@ import io.sealift.model.ShortList;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.VersionApi;
 import io.sealift.protocol.api.VersionApi.VersionChange;
 import io.sealift.protocol.api.VersionJson;
@@ -69,6 +70,9 @@ public class VersionStateCommand extends ClientCommand {
       }
       throw e;
     }
+    if (route.equals(VersionApi.ROLLBACK_VERSION)) {
+      requireUnambiguous(client, version, image.name());
+    }
     // For a rollback, send the image's id instead of its name, so that a retried request cannot
     // roll back a second version.
     String reference =
@@ -102,6 +106,22 @@ public class VersionStateCommand extends ClientCommand {
                   note(
                       "not yet in %s; hosts there keep their version until it arrives"
                           .formatted(ShortList.of(each.waitsFor()))));
+    }
+  }
+
+  /** Refuses a bare name while pilots use another version. The coordinator gets only an id. */
+  private static void requireUnambiguous(ApiClient client, String given, String name)
+      throws IOException, InterruptedException, CommandFailure {
+    if (!List.of(name, name + ":latest").contains(given.substring(given.indexOf('/') + 1))) {
+      return;
+    }
+    for (VersionJson version :
+        ImageNameLookup.find(client, name, 1).map(NameJson::versions).orElse(List.of())) {
+      if (!version.pilots().isEmpty()) {
+        String reference = name + ":" + version.version();
+        throw CommandFailure.refused("name the version, because the pilots use " + reference)
+            .with(Remedy.of("to take the pilots back", "image rollback", reference));
+      }
     }
   }
 
@@ -174,10 +194,13 @@ public class VersionStateCommand extends ClientCommand {
           && number > named.latest().orElse(0)
           && number < withdrawn) {
         note(
-            "%s:%d is skipped, because it was not complete; to use it later: %s"
+            "%s:%d is skipped, because it was not %s; to use it later: %s"
                 .formatted(
                     named.name(),
                     number,
+                    named.rule().flatMap(NameJson.Rule::pilots).isPresent()
+                        ? "approved or not complete"
+                        : "complete",
                     program().command("image release", named.name() + ":" + number)));
       }
     }

@@ -150,8 +150,7 @@ public record ImageNamesResource(ImageNameReader names) {
         .rule()
         .ifPresent(
             rule -> {
-              ReleasableVersions next = new ReleasableVersions(named, rule);
-              List<Version> due = next.isAutomatic() ? next.complete() : List.of();
+              List<Version> due = new ReleasableVersions(named, rule).due(call.now());
               due.forEach(version -> releases.add(version.number()));
               RetainedVersions kept =
                   RetainedVersions.of(

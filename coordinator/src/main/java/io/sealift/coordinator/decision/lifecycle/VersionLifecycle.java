@@ -1,5 +1,6 @@
 package io.sealift.coordinator.decision.lifecycle;
 
+import static io.sealift.coordinator.state.Webhook.EventType.VERSION_READY;
 import static io.sealift.coordinator.state.Webhook.EventType.VERSION_RELEASED;
 import static io.sealift.coordinator.state.Webhook.EventType.VERSION_WITHDRAWN;
 
@@ -8,11 +9,13 @@ import io.sealift.coordinator.rules.PublisherSignatureValidator;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.security.publisher.PublisherSignature;
 import java.time.Instant;
@@ -61,6 +64,8 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
               Map.of(),
               List.of(),
               List.of(),
+              Optional.empty(),
+              Optional.empty(),
               Optional.empty());
       if (!version.equals(Version.of(state(), id))) {
         changes().put(version);
@@ -195,21 +200,56 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     if (version.has(to)) {
       return;
     }
-    Version moved = version.withStatus(to);
+    ImageVersions named = new ImageVersions(state(), version.id().nameId());
+    boolean needsApproval =
+        to == Status.READY && named.rule().filter(ReplicationRule::manual).isPresent();
+    Version moved =
+        version
+            .withStatus(to)
+            .withReadyAt(needsApproval ? Optional.of(now()) : Optional.empty())
+            .withPilotSince(Optional.empty());
     changes().put(moved);
     if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
       noteWithdrawal(version.id());
     }
-    ImageVersions named = new ImageVersions(state(), version.id().nameId());
+    boolean hasPilots = !named.pilots().isEmpty();
     boolean isReleased = named.isReleased(moved);
     if (isReleased) {
       countRelease(version.id());
-    } else if (named.isReleased(version)) {
+    } else if (named.isReleased(version) || (hasPilots && version.has(Status.READY))) {
       count(named.id(), isAfterLatest(version.id()) ? version.number() : 0);
+    } else if (hasPilots && to == Status.READY) {
+      count(named.id(), 0);
     }
     if (to == Status.READY || isReleased || to == Status.WITHDRAWN) {
       announce(moved);
     }
+  }
+
+  /**
+   * Saves a name's changed rule. A change of the pilots counts like a release or a rollback,
+   * because hosts would otherwise refuse to go back, or accept a replayed view.
+   */
+  public void changeRule(ImageNameRecord changed) {
+    ImageVersions named = new ImageVersions(state(), changed.id());
+    List<RegionId> before = named.pilots();
+    changes().put(changed);
+    List<RegionId> after = named.pilots();
+    if (!before.equals(after)) {
+      named
+          .ready()
+          .ifPresent(ready -> count(named.id(), after.containsAll(before) ? 0 : ready.number()));
+    }
+    if (!before.containsAll(after)) {
+      restartPilotTest(named);
+    }
+  }
+
+  /** Forgets how long the pilots have used their version. The rule then starts the time again. */
+  public void restartPilotTest(ImageVersions named) {
+    named
+        .ready()
+        .ifPresent(ready -> changes().putIfChanged(ready.withPilotSince(Optional.empty())));
   }
 
   /**
@@ -274,10 +314,18 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     changes().put(ImageNameRecord.of(state(), id).afterDecision(now(), takenBack));
   }
 
-  /** Publishes the version's status as an event. Webhooks get releases and withdrawals. */
+  /**
+   * Publishes the version's status as an event. Webhooks get a ready version only if it needs an
+   * approval.
+   */
   private void announce(Version version) {
-    if (version.has(Status.RELEASED) || version.has(Status.WITHDRAWN)) {
-      var type = version.has(Status.RELEASED) ? VERSION_RELEASED : VERSION_WITHDRAWN;
+    if (!version.has(Status.READY) || version.readyAt().isPresent()) {
+      var type =
+          switch (version.status()) {
+            case READY -> VERSION_READY;
+            case RELEASED -> VERSION_RELEASED;
+            default -> VERSION_WITHDRAWN;
+          };
       var name = Optional.of(version.id().nameId() + ":" + version.number());
       var event = new Webhook.Event(type, now(), Optional.empty(), name);
       Webhook.all(state()).forEach(hook -> changes().put(hook.queue(List.of(event), List.of())));

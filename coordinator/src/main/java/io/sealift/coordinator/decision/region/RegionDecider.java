@@ -256,7 +256,8 @@ public record RegionDecider(DecisionContext context) implements Decider {
     new RegionRemovalCheck(state(), region)
         .rulesNaming()
         .forEach(
-            named -> changes().put(named.with(named.rule().map(rule -> rule.without(region)))));
+            named ->
+                ledger().changeRule(named.with(named.rule().map(rule -> rule.without(region)))));
     HubRouting.behind(state(), region)
         .forEach(other -> changes().put(RegionSettings.of(state(), other).withoutHub()));
     OF_REGION.forEach(kind -> changes().remove(kind + region));

@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Compares the versions that a replication rule wants with the images that exist, and then
@@ -91,7 +92,11 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
               running.stream().filter(image -> image.region().equals(region)).toList());
     }
     Optional<Duration> retention = retain(named, rule, kept);
-    return waits ? Optional.of(PAUSE) : retention;
+    return waits
+        ? Optional.of(PAUSE)
+        : Stream.concat(
+                retention.stream(), new PilotDecider(context, named, rule).nextCheck().stream())
+            .min(Comparator.naturalOrder());
   }
 
   /**

@@ -82,7 +82,14 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
         new ReplicationRuleValidator(state(), policy().catalog(), account).check(request);
     ImageVersions named = new ImageVersions(state(), wanted.id());
     if (!wanted.rule().equals(named.rule())) {
-      changes().put(wanted);
+      if (!named.pilots().containsAll(wanted.rule().orElseThrow().pilotRegions())) {
+        releases(named).requireConfirmed();
+      }
+      ledger().changeRule(wanted);
+      if (!named.pilots().isEmpty()) {
+        // At once, so that no view offers the pilots a version that the new keys have not signed.
+        releases(named).followSignatures();
+      }
       for (Version version : named.newestFirst().toList()) {
         // Make a version that is still being imported wait for its release, so that it does not
         // become the latest before the rule's regions have it.
@@ -116,6 +123,18 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       return named.id().name();
     }
     releases(named).followSignatures();
+    Optional<Version> untested =
+        named
+            .newestFirst()
+            .takeWhile(version -> !named.isReleased(version))
+            .filter(version -> version.status().isOpen() && named.isFinished(version))
+            .findFirst();
+    if (!named.pilots().isEmpty() && untested.isPresent()) {
+      throw RefusedException.conflict(
+              "name",
+              "without the rule, all regions would use the unapproved " + untested.get().id())
+          .remedy("release it first, or run", "image rollback", untested.get().id());
+    }
     changes().put(ImageNameRecord.of(state(), named.id()).with(Optional.empty()));
     for (Version version :
         named.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
@@ -181,6 +200,9 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
         && change.action() != ImageVersionCommand.VersionAction.ROLLBACK) {
       throw RefusedException.invalid(FIELD, "name the version: " + reference.numbers());
     }
+    if (reference.number().isEmpty()) {
+      requireNoPilotVersion(reference.named());
+    }
     if (change.action() == ImageVersionCommand.VersionAction.WITHDRAW
         && change.force()
         && reference.number().equals(Optional.of(0))
@@ -204,6 +226,16 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       case UNPIN -> changes().putIfChanged(version.withPin(false));
     }
     return version.id().toString();
+  }
+
+  /** A user who means the pilots' version must not withdraw the good one of all other regions. */
+  private static void requireNoPilotVersion(ImageVersions named) {
+    Optional<VersionId> ready = named.ready().map(Version::id);
+    if (!named.pilots().isEmpty() && ready.isPresent()) {
+      throw RefusedException.conflict(
+              FIELD, "name the version, because the pilots use " + ready.get())
+          .remedy("to take the pilots back", "image rollback", ready.get());
+    }
   }
 
   /**

@@ -9,6 +9,7 @@ import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.rules.UnsettledVersions;
 import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
@@ -45,6 +46,10 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    */
   boolean advance(ReplicationPlanner copies) {
     followSignatures();
+    if (UnconfirmedImageName.isHeld(state(), named.id())) {
+      // A restore may have lost a host's failure, so the test starts again after the confirmation.
+      ledger().restartPilotTest(named);
+    }
     if (required().stream().anyMatch(region -> Restore.awaitsComparison(state(), region))) {
       return false;
     }
@@ -56,18 +61,9 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
         .findFirst()
         .filter(newest -> newest.has(Status.SKIPPED))
         .ifPresent(newest -> ledger().changeStatus(newest, Status.WAITING));
-    ReleasableVersions due = new ReleasableVersions(named, copies.rule());
-    // Advance ready versions first, then the oldest, so that each ready version is released before
-    // the next one becomes ready.
-    Optional<Version> next =
-        due.complete().stream()
-            .filter(version -> due.isAutomatic() || !version.has(Status.READY))
-            .min(
-                Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
-                    .thenComparing(Version::number));
-    if (next.isPresent()) {
-      ledger()
-          .changeStatus(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
+    if (copies.rule().pilots().isPresent()) {
+      new PilotDecider(context, named, copies.rule()).advance();
+    } else if (advanceOne(copies.rule())) {
       return true;
     }
     List<Version> open =
@@ -83,6 +79,24 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
             .map(Version::number)
             .orElse(0);
     chooseCandidate(open, Math.max(latest(), ready), copies);
+    return false;
+  }
+
+  private boolean advanceOne(ReplicationRule rule) {
+    ReleasableVersions due = new ReleasableVersions(named, rule);
+    // Advance ready versions first, then the oldest, so that each ready version is released before
+    // the next one becomes ready.
+    Optional<Version> next =
+        due.complete().stream()
+            .filter(version -> due.isAutomatic() || !version.has(Status.READY))
+            .min(
+                Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
+                    .thenComparing(Version::number));
+    if (next.isPresent()) {
+      ledger()
+          .changeStatus(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
+      return true;
+    }
     return false;
   }
 

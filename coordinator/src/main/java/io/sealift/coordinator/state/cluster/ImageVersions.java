@@ -151,19 +151,43 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return newestFirst().filter(this::isReleased).findFirst();
   }
 
-  /** Returns the image of the highest released version that is present in the region. */
+  public List<RegionId> pilots() {
+    return rule().map(ReplicationRule::pilotRegions).orElse(List.of());
+  }
+
+  /** Returns the highest {@code READY} version above {@code latest}. Pilots use it already. */
+  public Optional<Version> ready() {
+    return newestFirst()
+        .takeWhile(version -> !isReleased(version))
+        .filter(version -> version.has(Status.READY) && isFinished(version))
+        .findFirst();
+  }
+
+  /** Whether the bare name can mean this version in the region, once the region has it. */
+  public boolean isOfferedIn(Version version, RegionId region) {
+    return (version.has(Status.RELEASED)
+            || (version.has(Status.READY) && pilots().contains(region)))
+        && isFinished(version);
+  }
+
+  /** Returns the version that the region's hosts should have: {@code latest}, or the pilots'. */
+  public Optional<Version> offeredIn(RegionId region) {
+    return newestFirst().filter(version -> isOfferedIn(version, region)).findFirst();
+  }
+
+  /** Returns the image of the highest offered version that is present in the region. */
   public Optional<Image> latestIn(RegionId region) {
     return newestFirst()
-        .filter(version -> version.has(Status.RELEASED))
+        .filter(version -> isOfferedIn(version, region))
         .flatMap(version -> in(version.id(), region).filter(Image::isFinished).stream())
         .findFirst();
   }
 
-  /** Returns the numbers of the released versions that are newer than this one. */
-  public List<Integer> releasedAfter(VersionId version) {
+  /** Returns the numbers of the newer versions that are offered in the region. */
+  public List<Integer> offeredAfter(VersionId version, RegionId region) {
     return newestFirst()
         .takeWhile(other -> other.number() > version.number())
-        .filter(this::isReleased)
+        .filter(other -> isOfferedIn(other, region))
         .map(Version::number)
         .toList();
   }

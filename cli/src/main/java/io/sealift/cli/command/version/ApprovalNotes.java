@@ -1,0 +1,71 @@
+package io.sealift.cli.command.version;
+
+import io.sealift.cli.terminal.CommandHintFormatter;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.ReadableTime;
+import io.sealift.model.ShortList;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionJson;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Says which version waits for an approval, since when, and what comes next. */
+public final class ApprovalNotes {
+  private ApprovalNotes() {}
+
+  /** Returns the lines about the newest version that waits; none if no version does. */
+  static List<String> of(NameJson named, CommandHintFormatter program, Instant now) {
+    Optional<VersionJson> waiting =
+        named.versions().stream().filter(each -> each.approval().isPresent()).findFirst();
+    if (waiting.isEmpty()) {
+      return List.of();
+    }
+    VersionJson.Approval approval = waiting.get().approval().orElseThrow();
+    String reference = named.name() + ":" + waiting.get().version();
+    String since = approval.since().map(at -> " since " + ReadableTime.local(at, now)).orElse("");
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                reference
+                    + " waits for approval"
+                    + since
+                    + nextStep(reference, waiting.get(), program, now)));
+    lines.addAll(
+        ShortList.lines(
+            approval.obstacles().stream()
+                .filter(one -> one.failed() || approval.releaseAt().isPresent())
+                .map(one -> "  " + one.reason())
+                .toList()));
+    return lines;
+  }
+
+  /** Returns clauses, each after a semicolon, about a ready version's pilots and its release. */
+  public static String nextStep(
+      String reference, VersionJson version, CommandHintFormatter program, Instant now) {
+    String pilots = version.pilots().isEmpty() ? "" : "; pilots: " + ShortList.of(version.pilots());
+    return pilots
+        + version
+            .approval()
+            .flatMap(VersionJson.Approval::releaseAt)
+            .map(
+                at ->
+                    "; its release follows when the pilots' hosts report success"
+                        + (at.isAfter(now)
+                            ? ", but not before " + ReadableTime.local(at, now)
+                            : ""))
+            .orElse("; after your test: " + program.command("image release", reference));
+  }
+
+  /** Returns the clauses about approvals in the description of a rule. */
+  static String ofRule(NameJson.Rule rule) {
+    return rule.pilots().map(pilots -> "; pilots: " + ShortList.of(pilots)).orElse("")
+        + rule.releaseAfterSeconds()
+            .map(
+                seconds ->
+                    "; release after %s and their hosts' success"
+                        .formatted(QuantityFormat.duration(seconds)))
+            .orElse(rule.manual() ? "; manual release" : "");
+  }
+}

@@ -1,0 +1,81 @@
+package io.sealift.cli.command.version;
+
+import io.sealift.cli.terminal.SoftwareReleaseSummary;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.Plurals;
+import io.sealift.model.ReadableTime;
+import io.sealift.protocol.api.HostReportApi.FollowerJson;
+import io.sealift.protocol.api.HostReportApi.FollowerState;
+import io.sealift.protocol.api.NameJson;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The notes of {@code image list} about the hosts that follow an image. */
+final class HostNotes {
+  private HostNotes() {}
+
+  /** Adds a line that counts the hosts with the latest version, and a line for each other host. */
+  static void add(
+      NameJson named, Optional<String> region, List<String> notes, Instant now, int columns) {
+    List<FollowerJson> hosts =
+        named.hosts().orElse(List.of()).stream()
+            .filter(host -> region.map(host.region().value()::equals).orElse(true))
+            .toList();
+    if (hosts.isEmpty()) {
+      return;
+    }
+    long current = hosts.stream().filter(host -> host.state().is(FollowerState.CURRENT)).count();
+    long piloting =
+        hosts.stream()
+            .filter(
+                host ->
+                    host.state().is(FollowerState.CURRENT)
+                        && host.version().orElse(0) > named.latest().orElse(0))
+            .count();
+    String latest = named.latest().map(number -> ":" + number).orElse("");
+    long unknown = hosts.stream().filter(host -> host.state().is(FollowerState.UNKNOWN)).count();
+    notes.add(
+        "%s%s is on %d of %s%s%s"
+            .formatted(
+                named.name(),
+                latest,
+                current - piloting,
+                Plurals.of(hosts.size(), "host"),
+                piloting == 0 ? "" : "; the pilot version is on " + piloting,
+                unknown == 0 ? "" : "; %d unknown".formatted(unknown)));
+    for (FollowerJson host : hosts) {
+      if (host.state().is(FollowerState.UNKNOWN)) {
+        notes.add(
+            "  %s in %s (%s): unknown since %s"
+                .formatted(
+                    host.host(),
+                    host.region(),
+                    host.entry(),
+                    ReadableTime.local(host.reportedAt(), now)));
+      } else if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
+        String has = host.version().map(number -> named.name() + ":" + number).orElse("no version");
+        notes.add(
+            "  %s in %s (%s) has %s: %s"
+                .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
+      }
+    }
+    SoftwareReleaseSummary programs = new SoftwareReleaseSummary();
+    hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
+    notes.addAll(programs.ofHosts(columns));
+  }
+
+  private static String why(FollowerJson host, Instant now) {
+    if (host.state().is(FollowerState.WITHDRAWN) && host.error().isEmpty()) {
+      return "that version is withdrawn";
+    }
+    if (host.state().is(FollowerState.SILENT)) {
+      return "its last report came " + QuantityFormat.age(host.reportedAt(), now);
+    }
+    return host.error()
+        .orElse(
+            host.state().is(FollowerState.WAITING)
+                ? "its region is behind"
+                : "waits for its next pass");
+  }
+}

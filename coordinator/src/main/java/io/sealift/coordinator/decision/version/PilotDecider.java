@@ -1,0 +1,80 @@
+package io.sealift.coordinator.decision.version;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.rules.PilotVersion;
+import io.sealift.coordinator.rules.ReleasableVersions;
+import io.sealift.coordinator.rules.UnsettledVersions;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.UnconfirmedImageName;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Gives a rule's pilots the newest complete version, and releases it after their test. */
+record PilotDecider(DecisionContext context, ImageVersions named, ReplicationRule rule)
+    implements Decider {
+
+  /** Does all that is due. The rule must have pilots. */
+  void advance() {
+    if (UnconfirmedImageName.isHeld(state(), named.id())) {
+
+      return;
+    }
+    List<Version> complete = new ReleasableVersions(named, rule).complete();
+    // Release first, so that a new build cannot replace a version that has passed.
+    PilotVersion.of(named, rule)
+        .filter(pilot -> complete.contains(pilot.version()) && hasPassed(pilot))
+        .ifPresent(pilot -> ledger().changeStatus(pilot.version(), Status.RELEASED));
+    complete.stream()
+        .findFirst()
+        .filter(newest -> newest.number() > offered())
+        .ifPresent(newest -> ledger().changeStatus(newest, Status.READY));
+    // Skip replaced versions, so that a rollback cannot bring the pilots to one that has failed.
+    UnsettledVersions.of(named)
+        .newestFirst()
+        .filter(version -> version.has(Status.READY) && version.number() < offered())
+        .toList()
+        .forEach(version -> ledger().changeStatus(version, Status.SKIPPED));
+    named
+        .ready()
+        .filter(version -> version.pilotSince().isEmpty())
+        .map(version -> version.withReadyAt(Optional.of(version.readyAt().orElse(now()))))
+        .ifPresent(version -> changes().put(version.withPilotSince(Optional.of(engineTime()))));
+  }
+
+  private int offered() {
+    return named.ready().or(named::latest).map(Version::number).orElse(0);
+  }
+
+  private boolean hasPassed(PilotVersion pilot) {
+    // After a restart, an offline pilot has no record of its absence yet.
+    return testEnd().filter(end -> !end.isAfter(engineTime())).isPresent()
+        && rule.pilotRegions().stream().allMatch(this::hasAgent)
+        && pilot.obstacles().isEmpty();
+  }
+
+  private Optional<Instant> testEnd() {
+    return rule.releaseAfterSeconds()
+        .flatMap(
+            seconds ->
+                named
+                    .ready()
+                    .flatMap(Version::pilotSince)
+                    .map(since -> since.plusSeconds(seconds)));
+  }
+
+  /** Returns the delay until the test's result must be checked; empty if no test can release. */
+  Optional<Duration> nextCheck() {
+    return testEnd()
+        .map(
+            end ->
+                end.isAfter(engineTime())
+                    ? Duration.between(engineTime(), end)
+                    : ReplicationReconciler.PAUSE);
+  }
+}
