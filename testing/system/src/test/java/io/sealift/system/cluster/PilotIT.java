@@ -50,8 +50,13 @@ class PilotIT {
   PilotIT(@TempDir Path work) throws IOException {
     this.work = work;
     cluster = JvmCluster.open(work.resolve("cluster"));
-    JsonNode key = cluster.run("account", "key-create", "administrator", "--allow=pull", "--region=south");
-    host = BranchHost.logIn(Files.createDirectory(work.resolve("host")), cluster.endpoint().toString(), ClusterClient.accessKey(key));
+    JsonNode key =
+        cluster.run("account", "key-create", "administrator", "--allow=pull", "--region=south");
+    host =
+        BranchHost.logIn(
+            Files.createDirectory(work.resolve("host")),
+            cluster.endpoint().toString(),
+            ClusterClient.accessKey(key));
   }
 
   @AfterEach
@@ -71,7 +76,14 @@ class PilotIT {
     assertOffered(bad, SOUTH);
     // The boot test outlasts --release-after, so the host's silence must hold the version too.
     assertFails(bootTest(8), "boot-test has failed with exit code 1");
-    eventually(() -> assertThat(problems()).anySatisfy(problem -> assertThat(problem.toString()).contains("RELEASE_BLOCKED", "web:2", "boot-test has failed")));
+    eventually(
+        () ->
+            assertThat(problems())
+                .anySatisfy(
+                    problem ->
+                        assertThat(problem.toString())
+                            .contains(
+                                "RELEASE_HELD", "web:2 fails at a pilot", "boot-test has failed")));
     assertOffered(first, NORTH, WEST);
 
     Path good = publish(3, PROMPT);
@@ -97,10 +109,13 @@ class PilotIT {
 
   /** Makes one pass, as the host's timer does. Only the script's timeout differs from the guide. */
   private Terminal.Ended bootTest(int seconds) throws IOException {
-    String text = PageCommands.find("guides/templates.md", "qemu-system-x86_64", "timeout 300", "timeout " + seconds);
+    String text =
+        PageCommands.find(
+            "guides/templates.md", "qemu-system-x86_64", "timeout 300", "timeout " + seconds);
     Path script = Files.writeString(work.resolve("boot-test"), text);
     Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-    return host.run("image", "follow", "web", "--region=south", "--as=web-test", "--run=" + script, "--once");
+    return host.run(
+        "image", "follow", "web", "--region=south", "--as=web-test", "--run=" + script, "--once");
   }
 
   private void assertOffered(Path disk, String... regions) throws IOException {
@@ -113,11 +128,19 @@ class PilotIT {
   }
 
   private List<JsonNode> problems() {
-    return cluster.client().get("/v1/problems").required("problems").valueStream()
-        .filter(problem -> problem.path("severity").asText().equals("NEEDS_PERSON")).toList();
+    return cluster
+        .client()
+        .get("/v1/problems")
+        .required("problems")
+        .valueStream()
+        .filter(problem -> problem.path("severity").asText().equals("NEEDS_PERSON"))
+        .toList();
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(ClusterClient.TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(assertion);
+    Awaitility.await()
+        .atMost(ClusterClient.TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(assertion);
   }
 }
