@@ -117,15 +117,15 @@ groups:
           runbook: docs/reference/alerts.md#sealiftagentcloned
       - alert: SealiftHostLate
         expr: >-
-          max by (subject) (sealift_problem_age_seconds{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"})
-          or on () max(sealift_problems{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"}) > 0
+          max by (subject) (sealift_problem_age_seconds{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN|RELEASE_HELD",severity="NEEDS_PERSON"})
+          or on () max(sealift_problems{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN|RELEASE_HELD",severity="NEEDS_PERSON"}) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
           summary: >-
             A host may lack the latest version of {{ or $labels.subject "an image" }}
-            {{- range printf "topk(1, sealift_problem_age_seconds{code=~'HOST_.*',subject=%q})" $labels.subject | query }}:
+            {{- range printf "topk(1, sealift_problem_age_seconds{code=~'HOST_.*|RELEASE_HELD',subject=%q})" $labels.subject | query }}:
             {{ .Labels.message }}{{ end }}
           runbook: docs/reference/alerts.md#sealifthostlate
       # Compares with the last hour, so that an agent that never returns causes only one alert.

@@ -20,27 +20,19 @@ public record FieldToOptionMapper(ParseResult parsed) {
   private static final String TARGETS = "--to";
   private static final Set<String> OF_TARGET = Set.of("", "region", "keyId", "encrypt");
   private static final Map<String, String> OPTIONS =
-      Map.of(
-          "maxBytesPerSecond",
-          "--max-rate",
-          "accountId",
-          "--account",
-          "tags",
-          "--tag",
-          "keyId",
-          "--key",
-          "baseId",
-          "--base",
-          "scrubBytesPerSecond",
-          "--scrub-rate",
-          "windows",
-          "--during",
-          "maxSendBytesPerSecond",
-          "--max-send-rate",
-          "sendWindows",
-          "--send-during",
-          "graceSeconds",
-          "--grace");
+      Map.ofEntries(
+          Map.entry("maxBytesPerSecond", "--max-rate"),
+          Map.entry("accountId", "--account"),
+          Map.entry("tags", "--tag"),
+          Map.entry("keyId", "--key"),
+          Map.entry("baseId", "--base"),
+          Map.entry("scrubBytesPerSecond", "--scrub-rate"),
+          Map.entry("windows", "--during"),
+          Map.entry("maxSendBytesPerSecond", "--max-send-rate"),
+          Map.entry("sendWindows", "--send-during"),
+          Map.entry("graceSeconds", "--grace"),
+          Map.entry("pilots", "--pilot"),
+          Map.entry("releaseAfterSeconds", "--release-after"));
 
   /** API fields that match no option. Their errors are printed without the field's name. */
   private static final Set<String> DROPPED =

@@ -85,7 +85,7 @@ final class PilotChecks {
     String advice =
         pilot.rule().releaseAfterSeconds().isPresent()
             ? " Each build restarts the time of --release-after, so it must be shorter than their"
-                  + " interval."
+                + " interval."
             : "";
     return Optional.of(
         new ProblemFinding(

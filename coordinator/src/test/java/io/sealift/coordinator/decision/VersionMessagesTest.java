@@ -28,4 +28,20 @@ class VersionMessagesTest {
             "VERSION_RELEASED acme/web:2",
             "VERSION_WITHDRAWN acme/web:2");
   }
+
+  @Test
+  void aChatHearsOfAReadyVersionOnlyIfItNeedsAnApproval() {
+    web.imported();
+    web.set(TestRule.to(FakeRegions.SOUTH));
+    Webhook hook = new Webhook("wh-1", "https://chat", "", List.of(), List.of(), Optional.empty());
+    web.cluster.state.apply(hook.key(), hook);
+
+    web.imported();
+    web.set(TestRule.to().pilots(FakeRegions.SOUTH));
+    web.imported();
+
+    assertThat(Webhook.require(web.cluster.state, "wh-1").pending())
+        .map(event -> event.type() + " " + event.version().orElseThrow())
+        .containsExactly("VERSION_RELEASED acme/web:2", "VERSION_READY acme/web:3");
+  }
 }

@@ -220,4 +220,29 @@ class RuleGaugesTest {
 
     assertThat(missing()).containsExactly("west//web 60");
   }
+
+  @Test
+  void anUnapprovedVersionHasAnAgeAndItsPilotHostIsNotBehind() {
+    ImageNameId web =
+        rule(
+            "web",
+            Optional.of(
+                KEEP_TWO
+                    .withManual(true)
+                    .withPilots(
+                        Optional.of(new ReplicationRule.Pilots(List.of(EAST), Optional.empty())))));
+    for (RegionId region : List.of(EAST, WEST)) {
+      image(web.version(1), region, 900);
+      image(web.version(2), region, 600);
+    }
+    Version ready =
+        view.read(state -> Version.of(state, web.version(2)))
+            .withStatus(Version.Status.READY)
+            .withReadyAt(Optional.of(NOW.minusSeconds(60)));
+    view.apply(ready.key(), ready);
+    host(web, "pilot", "one", 2);
+
+    assertThat(missing()).isEmpty();
+    assertThat(registry.get(SiteMetricNames.VERSION_UNAPPROVED).gauge().value()).isEqualTo(60);
+  }
 }

@@ -100,6 +100,10 @@ record NameFacts(
     return images(number).anyMatch(image -> image.status() == ImageStatus.AVAILABLE);
   }
 
+  List<RegionId> pilots() {
+    return rule.map(ReplicationRule::pilotRegions).orElse(List.of());
+  }
+
   List<RegionId> covered(List<RegionId> all) {
     return rule.map(
             found ->

@@ -5,6 +5,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Snapshot;
@@ -16,6 +17,7 @@ import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
@@ -43,6 +45,8 @@ final class VersionModel {
     RELEASE,
     MANUAL_RELEASE,
     ROLLBACK,
+    PILOT_OFFER,
+    PILOT_RELEASE,
     SKIP,
     RETENTION,
     PIN_SAVES,
@@ -92,6 +96,7 @@ final class VersionModel {
       if (!after.equals(before)) {
         checkLatest(state, command, before, after);
         checkImages(state, before, after);
+        checkOffers(state, before, after);
         if (command.filter(VersionModel::deletes).isEmpty()) {
           before.images().stream()
               .filter(
@@ -146,7 +151,11 @@ final class VersionModel {
           before,
           after);
       require(
-          isByHand || !after.rule().get().manual(), "a manual rule has released", before, after);
+          isByHand || !after.rule().get().manual() || hasPassed(state, after),
+          "a manual rule has released",
+          before,
+          after);
+      note(Seen.PILOT_RELEASE, !isByHand && !after.pilots().isEmpty());
       seen.add(isByHand ? Seen.MANUAL_RELEASE : Seen.RELEASE);
       note(Seen.RELEASE_AFTER_RESTORE, cluster.model.isRestored());
       note(
@@ -155,6 +164,46 @@ final class VersionModel {
     } else {
       require(command.isPresent(), "latest went back by itself", before, after);
       note(Seen.ROLLBACK, isByHand);
+    }
+  }
+
+  private static boolean hasPassed(ClusterState state, NameFacts named) {
+    List<RegionId> passed =
+        FollowingHost.of(state, named.id().account(), named.id()).stream()
+            .map(FollowingHost::report)
+            .filter(
+                report ->
+                    report.error().isEmpty()
+                        && report.version().equals(Optional.of(named.latest())))
+            .map(report -> report.region())
+            .toList();
+    return named.rule().orElseThrow().releaseAfterSeconds().isPresent()
+        && passed.containsAll(named.pilots());
+  }
+
+  private void checkOffers(ClusterState state, NameFacts before, NameFacts after) {
+    for (RegionId region : regions) {
+      int number =
+          new ImageVersions(state, after.id())
+              .latestIn(region)
+              .map(image -> image.version().number())
+              .orElse(0);
+      if (number == 0 || after.released().contains(number)) {
+        continue;
+      }
+      require(
+          after.pilots().contains(region) && after.status(number) == Status.READY,
+          "a name means an unreleased version",
+          region,
+          after);
+      require(
+          before.status(number) == Status.READY
+              || (!UnconfirmedImageName.isHeld(state, after.id())
+                  && after.required(regions).stream().allMatch(each -> after.has(each, number))),
+          "the pilots got a version too early",
+          before,
+          after);
+      seen.add(Seen.PILOT_OFFER);
     }
   }
 

@@ -16,8 +16,10 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.VersionApi.RuleChange;
@@ -60,6 +62,7 @@ final class VersionUsers {
     }
     ImageNameId id = NAMES.get(scheduler.chance(75) ? 0 : 1);
     NameFacts named = NameFacts.of(view, id);
+    named.pilots().forEach(pilot -> report(id, pilot));
     if (named.rule().isEmpty() && scheduler.chance(40)) {
       replicate(id);
       return;
@@ -94,6 +97,23 @@ final class VersionUsers {
           .agents
           .forEach(agent -> agent.crash(millis));
     }
+  }
+
+  private void report(ImageNameId id, RegionId pilot) {
+    Optional<Integer> version =
+        new ImageVersions(view, id).latestIn(pilot).map(image -> image.version().number());
+    cluster.command(
+        id.account(),
+        new ImageVersionCommand.ReportHost(
+            new HostReportApi.HostReport(
+                id.name(),
+                pilot,
+                "host",
+                "web-run",
+                false,
+                version,
+                maybe(30, "no boot"),
+                Optional.empty())));
   }
 
   private void importVersion(ImageNameId id) {
@@ -141,6 +161,11 @@ final class VersionUsers {
         someRegions(70).stream()
             .map(region -> new RuleTarget(region.value(), key(id.account(), region)))
             .toList();
+    List<String> pilots =
+        targets.stream()
+            .map(RuleTarget::region)
+            .limit(scheduler.chance(30) ? scheduler.between(1, 2) : 0)
+            .toList();
     Optional<Integer> keep = maybe(80, scheduler.between(1, 3));
     cluster.command(
         id.account(),
@@ -156,14 +181,14 @@ final class VersionUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
-                maybe(70, scheduler.chance(25)),
+                pilots.isEmpty() ? maybe(70, scheduler.chance(25)) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
+                Optional.of(pilots),
+                pilots.isEmpty() ? Optional.empty() : maybe(80, 2L),
                 Optional.empty())));
   }
 

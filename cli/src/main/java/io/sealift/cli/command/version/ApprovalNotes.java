@@ -3,6 +3,7 @@ package io.sealift.cli.command.version;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.ReadableTime;
+import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.VersionJson;
@@ -67,5 +68,20 @@ public final class ApprovalNotes {
                     "; release after %s and their hosts' success"
                         .formatted(QuantityFormat.duration(seconds)))
             .orElse(rule.manual() ? "; manual release" : "");
+  }
+
+  /** Warns of pilots that would hold each automatic release, before the first version waits. */
+  static Optional<String> pilotsWithoutHosts(NameJson named) {
+    List<RegionId> pilots =
+        new ArrayList<>(
+            named
+                .rule()
+                .filter(rule -> rule.releaseAfterSeconds().isPresent())
+                .flatMap(NameJson.Rule::pilots)
+                .orElse(List.of()));
+    named.hosts().orElse(List.of()).forEach(host -> pilots.remove(host.region()));
+    return pilots.isEmpty()
+        ? Optional.empty()
+        : Optional.of("releases wait until a host runs 'image follow' in " + ShortList.of(pilots));
   }
 }

@@ -204,6 +204,7 @@ public final class ImageReplicateCommand extends ClientCommand {
     }
     printout.result(plan);
     print(plan);
+    ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::note);
     List<RegionId> after = ruleRegions(plan.after());
     String effect =
         dryRun ? " would leave the rule" : " is no longer in the rule, and gets no new copies";

@@ -7,7 +7,7 @@ import { Alert, failureText, Said } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
 import { UseDialog } from '../use/dialog.js';
-import { referenceOf, someOf } from './facts.js';
+import { isPilot, referenceOf, someOf } from './facts.js';
 import { RuleDialog } from './rule.js';
 
 const UNFINISHED = ['CREATING', 'FAILED'];
@@ -88,10 +88,11 @@ function Withdraw(asked) {
   const isChecked = action === 'rollback' || named.rule;
   const next = (isChecked && earlier.find((each) => each.rollbackObstacles.length === 0)) || earlier[0];
   const regions = isChecked && next ? next.rollbackObstacles : [];
-  const isPossible = Boolean(next) || action === 'withdraw';
+  const isPossible = Boolean(next) || isPilot(version) || action === 'withdraw';
   const places = next && { name: referenceOf(named, next), regions: someOf(regions) };
   return html`<${Change} ...${asked} body=${{ image: name, force }} ready=${isPossible && (regions.length === 0 || force)} danger=${isPossible && t('version.withdraw.what', { name })}>
     ${version.latest && html`<p>${next ? t(regions.length > 0 ? 'version.rollback.incomplete' : 'version.rollback.to', places) : t('version.rollback.none')}</p>`}
+    ${isPilot(version) && html`<p>${t(named.latest ? 'version.rollback.pilots' : 'version.rollback.none', { name: `${named.name}:${named.latest}` })}</p>`}
     ${regions.length > 0 && html`<p><label><input type="checkbox" checked=${force} onChange=${() => setForce(!force)} /> ${t('version.rollback.force', places)}</label></p>`}<//>`;
 }
 

@@ -15,6 +15,9 @@ export const versionsAddress = (name, query) => address('versions', name, query)
 /** The account's names that have a rule, each with its latest and this many of its newest versions. */
 export const ruledNames = async (versions) => (await api.get('/v1/names', { versions })).names.filter(({ rule }) => rule);
 
+/** Whether pilot regions use the version before its release. */
+export const isPilot = ({ approval }) => approval?.pilots.length > 0;
+
 const MOVING = ['CREATING', 'WAITING'];
 
 const isPaused = ({ paused }) => paused === true;
@@ -41,7 +44,7 @@ function expiryText({ deleteAt, regions }) {
 /** Where a version stands. A released version needs no word, unless it is the latest of several. */
 export function VersionStatus({ named, version }) {
   const { state, latest, pinned, deleteAt, needsUser } = version;
-  const shown = state === 'CANDIDATE' && !isMoving({ versions: [version] }) ? 'state.WAITING' : 'version.' + state;
+  const shown = state === 'CANDIDATE' && !isMoving({ versions: [version] }) ? 'state.WAITING' : 'version.' + (isPilot(version) ? 'pilot' : state);
   const isStuck = needsUser && state === 'CANDIDATE';
   return html`<span class="row">${latest && named.versionCount > 1 && html`<span class="badge" data-tone="accent">${t('version.latest')}</span>`}
     ${state !== 'RELEASED' && html`<${State} state=${isStuck ? 'FAILED' : state} text=${t(isStuck ? 'overview.attention' : shown)} />`}

@@ -67,9 +67,10 @@ export function Hosts({ named, name, mayChange, onChanged }) {
     mayChange && { id: 'hold', label: t('actions'), head: html`<span class="unseen">${t('actions')}</span>`, align: 'end',
       cell: (host) => html`<button type="button" class="link" aria-label=${t('hosts.forget.of', host)} onClick=${() => setLeaving(host)}>${t('hosts.forget')}</button>` },
   ].filter(Boolean);
-  const counts = { name: `${named.name}:${named.latest}`, n: hosts.filter(isCurrent).length, total: hosts.length };
+  const piloting = hosts.filter((host) => isCurrent(host) && host.version > (named.latest || 0)).length;
+  const counts = { name: `${named.name}:${named.latest}`, n: hosts.filter(isCurrent).length - piloting, total: hosts.length };
   return html`<section class="section hosts"><h2>${t('hosts')}</h2>
-    <p class="row"><span>${named.latest ? t('hosts.answer', counts) : t('versions.unreleased')}</span>
+    <p class="row"><span>${named.latest ? t('hosts.answer', counts) : t('versions.unreleased')}${piloting > 0 && ' ' + t('hosts.pilot', { n: piloting })}</span>
       ${others.length < hosts.length && html`<button type="button" class="link" aria-expanded=${showsAll} onClick=${() => setShowsAll(!showsAll)}>${t(showsAll ? 'hosts.fewer' : 'hosts.all')}</button>`}</p>
     ${rows.length > 0 && html`<${Table} caption=${t('hosts')} columns=${columns} rows=${rows} rowKey=${({ region, host, entry }) => [region, host, entry].join('/')} />`}
     ${leaving && html`<${Asking} title=${t('hosts.forget.of', leaving)} go=${t('hosts.forget')} ready onClose=${() => setLeaving(null)} onDo=${forget}><p>${t('hosts.forget.what')}</p><//>`}

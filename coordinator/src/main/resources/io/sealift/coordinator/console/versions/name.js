@@ -3,7 +3,7 @@ import { html } from '../html.js';
 import { mayImport } from '../accounts/scope.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
-import { duration, readable, sentText } from '../format.js';
+import { duration, moment, readable, sentText } from '../format.js';
 import { t } from '../texts.js';
 import { Key, Size, Stored } from '../images/facts.js';
 import { DropShare, NameSharing } from '../images/sharing.js';
@@ -18,7 +18,7 @@ import { Remedy } from '../remedies/remedy.js';
 import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
-import { CopyState, isMoving, referenceOf, someOf, storedCopy } from './facts.js';
+import { CopyState, isMoving, isPilot, referenceOf, someOf, storedCopy } from './facts.js';
 import { Hosts } from './hosts.js';
 import { costText } from './rule.js';
 
@@ -51,7 +51,7 @@ export function NamePage({ view, session, mayChange, narrow }) {
           named.rule && { text: t('version.stop'), danger: true, onPress: () => act('stop', named) },
           { text: t('version.deleteAll'), danger: true, why: pinned && t('version.deleteAll.pinned', { name: referenceOf(named, pinned) }), onPress: () => act('deleteAll', named) },
         ]} />`}
-        ${isOwner && latest && named.versionCount > 1 && html`<button type="button" onClick=${() => act('rollback', named, latest)}>${t('version.rollback')}</button>`}
+        ${isOwner && latest && named.versionCount > 1 && !named.versions.some(isPilot) && html`<button type="button" onClick=${() => act('rollback', named, latest)}>${t('version.rollback')}</button>`}
         ${!isOwn && !session.scope && html`<${DropShare} name=${`${account}/${named.name}`} />`}
         ${mayChange && latest && isUsable(latest) && html`<button type="button" onClick=${() => act('copy', named, latest)}>${t('copy.image')}</button>`}
         ${isOwn && !isOverseen && mayImport(session) && html`<${ImportButton} name=${named.name} needsSignature=${Boolean(named.rule?.trust)} region=${view.query.region} />`}</div><//>
@@ -88,8 +88,18 @@ function Next({ named, problems, act }) {
   return html`<${Problems} problems=${problems} />
     ${candidate && !isOffered && html`<div class="section row"><span role="status"><${State} state="CANDIDATE" text=${t('version.next')} /> ${t('version.waits', places)}</span>
       ${act && html`<${Remedy} command="image release" arguments=${[places.name, '--force']} />`}</div>`}
-    ${ready && html`<${Alert} kind="info"><span class="row">${t('version.ready', { name: referenceOf(named, ready) })}
-      ${act && html`<button type="button" onClick=${() => act('release', named, ready)}>${t('version.release')}</button>`}</span><//>`}`;
+    ${ready && html`<${Approval} named=${named} version=${ready} act=${act} />`}`;
+}
+
+function Approval({ named, version, act }) {
+  const { since, pilots = [], releaseAt, obstacles = [] } = version.approval ?? {};
+  const reasons = obstacles.filter(({ failed }) => failed || releaseAt).map(({ reason }) => reason);
+  const sentences = [t(isPilot(version) ? 'version.pilots' : 'version.ready', { name: referenceOf(named, version), regions: someOf(pilots) }),
+    since && t('version.since', { when: moment(since) }), releaseAt && t('version.releaseAt', { when: moment(releaseAt) }),
+    reasons.length > 0 && t('version.obstacles', { reasons: someOf(reasons) })];
+  return html`<${Alert} kind="info"><span class="row">${sentences.filter(Boolean).join(' ')}
+    ${act && html`<button type="button" onClick=${() => act('release', named, version)}>${t('version.release')}</button>`}
+    ${act && isPilot(version) && html`<button type="button" onClick=${() => act('rollback', named, version)}>${t('version.rollback')}</button>`}</span><//>`;
 }
 
 function Rule({ named, act }) {
@@ -99,9 +109,9 @@ function Rule({ named, act }) {
     ${rule ? html`<${RuleFacts} ...${rule} />` : html`<p class="soft">${t('rule.none')}</p>`}</section>`;
 }
 
-function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeconds, maxWaitSeconds, manual, transfer, trust, versionCost }) {
+function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeconds, maxWaitSeconds, manual, pilots = [], releaseAfterSeconds, transfer, trust, versionCost }) {
   const notes = ({ region, keyName, optional, leftOut }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional'),
-    region in keepIn && t('rule.keeps', { n: keepIn[region] }), leftOut && t('rule.absent')].filter(Boolean).join(', ');
+    pilots.includes(region) && t('rule.pilot'), region in keepIn && t('rule.keeps', { n: keepIn[region] }), leftOut && t('rule.absent')].filter(Boolean).join(', ');
   const listed = regions.filter((each) => !allRegions || notes(each));
   return html`<dl class="facts">
     <div class="broad"><dt>${t('nav.regions')}</dt><dd><ul class="tags">${allRegions && html`<li>${excluded ? t('rule.except', { regions: excluded.join(', ') }) : t('region.all')}</li>`}
@@ -109,7 +119,7 @@ function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeco
     <div><dt>${t('rule.keep')}</dt><dd>${keep ?? t('rule.keep.all')}</dd></div>
     ${(keep || Object.keys(keepIn).length > 0) && html`<div><dt>${t('rule.others')}</dt><dd>${graceSeconds > 0 ? t('rule.others.after', { time: duration(graceSeconds) }) : t('rule.others.now')}</dd></div>`}
     ${transfer && html`<div><dt>${t('copy.transfer')}</dt><dd>${t('transfer.' + transfer)}</dd></div>`}
-    <div><dt>${t('rule.release')}</dt><dd>${t(manual ? 'rule.manual' : 'rule.automatic')}
+    <div><dt>${t('rule.release')}</dt><dd>${releaseAfterSeconds === undefined ? t(manual ? 'rule.manual' : 'rule.automatic') : t('rule.tested', { time: releaseAfterSeconds > 0 ? duration(releaseAfterSeconds) : '0 s' })}
       <div class="small soft">${maxWaitSeconds === undefined ? t('rule.waits.forever') : t('rule.waits', { time: maxWaitSeconds > 0 ? duration(maxWaitSeconds) : 0 })}</div></dd></div>
     ${versionCost && html`<div class="whole-row"><dt>${t('rule.growth')}</dt><dd>${costText(versionCost)}</dd></div>`}
     ${trust && html`<div class="whole-row"><dt>${t('rule.trust')}</dt><dd><${SshKeys} keys=${trust} /></dd></div>`}</dl>`;

@@ -30,6 +30,8 @@ function wishOf({ rule, versions }, keys) {
     // Four decimals keep the exact second.
     hours: Number(((rule?.graceSeconds ?? 24 * HOUR) / HOUR).toFixed(4)),
     manual: Boolean(rule?.manual),
+    pilots: rule?.pilots ?? [],
+    testHours: rule?.releaseAfterSeconds === undefined ? '' : Number((rule.releaseAfterSeconds / HOUR).toFixed(4)),
     transfer: rule?.transfer ?? '',
     trust: (rule?.trust ?? []).map(({ key, name }) => (name ? `${key} ${name}` : key)).join('\n'),
   };
@@ -40,6 +42,8 @@ const deletes = (wish) => wish.keep !== '' || Object.keys(wish.keepIn).length > 
 const covers = (wish, region) => (wish.all ? !wish.excluded.includes(region) : wish.regions.includes(region));
 
 const chosenOf = (wish, regions) => regions.filter((region) => covers(wish, region));
+
+const pilotsOf = (wish) => wish.pilots.filter((region) => covers(wish, region));
 
 /** A region keeps the key of the present rule unless the request names one. */
 function placesOf(wish, regions, rule) {
@@ -53,6 +57,7 @@ function placesOf(wish, regions, rule) {
 
 function requestFor(named, wish, regions, keys) {
   const chosen = chosenOf(wish, regions);
+  const pilots = pilotsOf(wish);
   const places = placesOf(wish, regions, named.rule);
   // Fields that a request leaves out keep their values.
   const isSame = named.rule && JSON.stringify(places) === JSON.stringify(placesOf(wishOf(named, keys), regions, named.rule));
@@ -63,7 +68,9 @@ function requestFor(named, wish, regions, keys) {
     ...(wish.keep === '' ? { keepAll: true } : { keep: Number(wish.keep) }),
     ...(deletes(wish) && { graceSeconds: Math.round(wish.hours * HOUR) }),
     ...(wish.waitHours !== wishOf(named, keys).waitHours && (wish.waitHours === '' ? { waitForever: true } : { maxWaitSeconds: Math.round(wish.waitHours * HOUR) })),
-    manual: wish.manual,
+    manual: wish.manual || pilots.length > 0,
+    ...((pilots.length > 0 || named.rule?.pilots) && { pilots }),
+    ...(pilots.length > 0 && (wish.testHours === '' ? { releaseAfterNever: true } : { releaseAfterSeconds: Math.round(wish.testHours * HOUR) })),
     ...(wish.trust !== wishOf(named, keys).trust && { trust: wish.trust.split('\n').filter((line) => line.trim()) }),
     ...((wish.transfer || named.rule?.transfer) && { transfer: wish.transfer || 'auto' }),
   };
@@ -121,9 +128,11 @@ function RuleForm({ title, named, regions, keys, onClose, onDone }) {
         <input id="rule-keep" type="number" min="1" max="10000" placeholder=${t('rule.keep.all')} value=${wish.keep} aria-describedby="rule-keep-hint" onInput=${(e) => change({ keep: e.target.value })} /><//>
       <${Field} id="rule-grace" label=${t('rule.grace')} hint=${t('rule.grace.hint')}>
         <input id="rule-grace" type="number" min="0" step="any" required disabled=${!deletes(wish)} value=${wish.hours} aria-describedby="rule-grace-hint" onInput=${(e) => change({ hours: e.target.value })} /><//>
-      <${Field} id="rule-manual" label=${t('rule.release')} hint=${t('rule.release.hint')}>
+      ${pilotsOf(wish).length > 0 ? html`<${Field} id="rule-test" label=${t('rule.test')} hint=${t('rule.test.hint')}>
+        <input id="rule-test" type="number" min="0" step="any" placeholder=${t('rule.manual')} value=${wish.testHours} aria-describedby="rule-test-hint" onInput=${(e) => change({ testHours: e.target.value })} /><//>`
+    : html`<${Field} id="rule-manual" label=${t('rule.release')} hint=${t('rule.release.hint')}>
         <select id="rule-manual" value=${wish.manual ? 'manual' : 'automatic'} aria-describedby="rule-manual-hint" onChange=${(e) => change({ manual: e.target.value === 'manual' })}>
-          <option value="automatic">${t('rule.automatic')}</option><option value="manual">${t('rule.manual')}</option></select><//>
+          <option value="automatic">${t('rule.automatic')}</option><option value="manual">${t('rule.manual')}</option></select><//>`}
       <${Field} id="rule-wait" label=${t('rule.wait')} hint=${t('rule.wait.hint')}>
         <input id="rule-wait" type="number" min="0" step="any" placeholder=${t('rule.wait.forever')} value=${wish.waitHours} aria-describedby="rule-wait-hint" onInput=${(e) => change({ waitHours: e.target.value })} /><//>
       <${TransferField} id="rule-transfer" wish=${wish} onWish=${change} /></div>
@@ -141,8 +150,10 @@ function Target({ region, wish, keys, onWish }) {
   const key = wish.keys[region] || '';
   return html`<div class="target" data-target=${region}>
     <label><input type="checkbox" checked=${isChosen} onChange=${() => onWish({ [list]: toggled(wish[list], region) })} /> <span>${region}</span></label>
-    ${isChosen && html`<label class="check row"><input type="checkbox" aria-label=${t('rule.optional.of', { region })} checked=${wish.optional.includes(region)}
+    ${isChosen && html`<span class="check row"><label class="row"><input type="checkbox" aria-label=${t('rule.optional.of', { region })} checked=${wish.optional.includes(region)}
         onChange=${() => onWish({ optional: toggled(wish.optional, region) })} /> ${t('rule.optional')}</label>
+      <label class="row"><input type="checkbox" aria-label=${t('rule.pilot.of', { region })} checked=${wish.pilots.includes(region)}
+        onChange=${() => onWish({ pilots: toggled(wish.pilots, region) })} /> ${t('rule.pilot')}</label></span>
       <select id=${'rule-key-' + region} aria-label=${t('copy.key', { region })} value=${key} onChange=${(e) => onWish({ keys: { ...wish.keys, [region]: e.target.value } })}>
         <option value="">${t('key.default')}</option>
         <option value=${SERVICE_KEY}>${t('key.service')}</option>
@@ -154,7 +165,7 @@ function Target({ region, wish, keys, onWish }) {
 export const costText = ({ regionCount, storedBytes, backupBytes, memoryBytes }) => t('rule.cost', {
   stored: bytes(storedBytes), total: bytes(regionCount * storedBytes), memory: bytes(memoryBytes), backup: bytes(backupBytes) });
 
-function Preview({ after: named, copies, deletions, regionDeletions = [] }) {
+function Preview({ after: named, copies, releases = [], deletions, regionDeletions = [] }) {
   const name = (version) => referenceOf(named, { version });
   const versions = [...new Set(copies.map(({ version }) => version))];
   const regionsOf = (version) => someOf(copies.filter((copy) => copy.version === version).map(({ region }) => region));
@@ -164,6 +175,7 @@ function Preview({ after: named, copies, deletions, regionDeletions = [] }) {
     ${versions.length === 0 && html`<li>${t('rule.copies.none')}</li>`}
     ${versions.slice(0, MOST_LINES).map((version) => html`<li key=${version}>${t('rule.copies', { name: name(version), regions: regionsOf(version) })}</li>`)}
     ${versions.length > MOST_LINES && html`<li>${t('rule.copies.more', { n: versions.length - MOST_LINES })}</li>`}
+    ${releases.length > 0 && html`<li>${t('rule.releases', { names: someOf(releases.map(name)) })}</li>`}
     ${deleted.length === 0 ? html`<li>${t('rule.deletes.none')}</li>` : html`<li class="bad">${t('rule.deletes', { names: someOf(deleted) })}
       ${first && t('rule.deletes.first', { when: new Date(first) > Date.now() ? ago(first) : t('now') })}</li>`}
     ${named.rule?.versionCost && html`<li>${costText(named.rule.versionCost)}</li>`}</ul>`;

@@ -27,7 +27,7 @@ const UNFINISHED = ['MISSING', 'WAITING', 'CREATING', 'CREATE_FAILED'];
 /** Keeps the newest versions, the latest, and the one that the name means in the region. */
 function shortened(named, region) {
   const there = named.versions.find(({ state, regions }) => state === 'RELEASED' && regions.some((copy) => copy.region === region && !UNFINISHED.includes(copy.state)));
-  return { ...named, versions: named.versions.filter((version, i) => i < VERSIONS || version.latest || version === there) };
+  return { ...named, versions: named.versions.filter((version, i) => i < VERSIONS || version.latest || version.approval || version === there) };
 }
 
 export function Images({ view, session, mayChange, narrow }) {

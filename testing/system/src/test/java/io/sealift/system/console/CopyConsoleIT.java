@@ -382,4 +382,29 @@ class CopyConsoleIT {
     assertThat(user.open("#/overview").row(NORTH)).containsText("free");
     user.examine("overview-long");
   }
+
+  @Test
+  void aPilotUsesAVersionUntilItsRollback() throws Exception {
+    client.importImage(NORTH, "till", new TestDisk(1, 1, 2).write(work.resolve("till-1.raw")));
+    ConsoleUser user = user().open("#/images").signedIn(cluster.administratorKey());
+    user.row("till").locator("a.name").click();
+    Locator dialog = user.page().locator("dialog");
+
+    user.button("Set rule").click();
+    user.tick(SOUTH);
+    user.page().getByLabel("south is a pilot").check();
+    user.page().locator("#rule-test").fill("4");
+    assertThat(dialog).containsText("Copies till:1 to south.");
+    user.examine("pilot-rule");
+    user.confirm();
+    client.importImage(NORTH, "till", new TestDisk(2, 1, 2).write(work.resolve("till-2.raw")));
+    assertThat(user.row("till:2")).containsText("At the pilots", user.inTime());
+    assertThat(user.page().locator("main")).containsText("no host of this account follows");
+    user.examine("pilot");
+
+    user.button("Roll back").click();
+    assertThat(dialog).containsText("The pilots go back to till:1.");
+    user.confirm();
+    assertThat(user.row("till:2")).containsText("Withdrawn");
+  }
 }
