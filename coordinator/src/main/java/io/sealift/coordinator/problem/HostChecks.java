@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -227,19 +228,22 @@ final class HostChecks {
                       : gone.remedy("it has no timer; to forget it"));
       for (RegionId region :
           hosts.stream().map(host -> host.report().region()).distinct().toList()) {
-        finding.causedBy(
-            RootCauseAnalysis.in(
-                    region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE)
-                .or(
-                    isTesting(state, first, region)
-                        ? PilotChecks.heldRelease(first.nameId())
-                        : RootCauseAnalysis.NONE));
+        finding.causedBy(whyLate(state, first, region));
       }
       // Downgrade to a warning if the hosts report errors but none of them lacks the latest
       // version.
       finding = lacking.isPresent() ? finding : finding.warning();
     }
     return forTheirAccount(finding, hosts);
+  }
+
+  private static Predicate<ProblemFinding> whyLate(
+      ClusterState state, FollowingHost host, RegionId region) {
+    return RootCauseAnalysis.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE)
+        .or(
+            isTesting(state, host, region)
+                ? PilotChecks.heldRelease(host.nameId())
+                : RootCauseAnalysis.NONE);
   }
 
   private static boolean isTesting(ClusterState state, FollowingHost host, RegionId region) {

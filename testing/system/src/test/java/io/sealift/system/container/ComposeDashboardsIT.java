@@ -41,6 +41,7 @@ class ComposeDashboardsIT {
     String imageId = user.importImage("north", disk);
     user.client().awaitSucceeded(user.copy(imageId, 0, "south=alias/acs/ecs"));
     copyWithoutItsKey(user);
+    leaveAVersionUnapproved(user);
     user.json("account", "key-create", "administrator", "--allow", "pull", "--expires", "90d");
     user.json("account", "quota", "administrator", "1T", "--region", "south");
     user.json("account", "create", "watcher");
@@ -69,6 +70,15 @@ class ComposeDashboardsIT {
               assertThat(silent).as("queries without an answer").isEmpty();
             });
     user.json("job", "cancel", jobId);
+  }
+
+  private void leaveAVersionUnapproved(ClusterUser user) {
+    for (int version = 1; version <= 2; version++) {
+      String file = "unapproved-%d.raw".formatted(version);
+      DiskImages.write(cluster.files().resolve(file), MEBIBYTES, 80 + version);
+      user.json("image", "import", "--region", "north", "--name", "unapproved", file);
+      user.json("image", "replicate", "unapproved", "--to", "north", "--manual");
+    }
   }
 
   /** A copy that fails, because the key of its source is scheduled for deletion while it runs. */
