@@ -791,7 +791,7 @@ const texts = {
   'rule.waits.forever': 'Always waits for absent regions',
   'version.ready': '{name} is in all required regions. Test it, then release it.',
   'version.pilot': 'At the pilots',
-  'version.pilots': 'The pilots use {name}: {regions}.',
+  'version.pilots': 'The pilots ({regions}) use {name}.',
   'version.since': 'It has waited for approval since {when}.',
   'version.releaseAt': 'It is released when the pilots’ hosts report success, but not before {when}.',
   'version.obstacles': 'So far, {reasons}.',
