@@ -4,6 +4,7 @@ source "qemu" "web" {
   iso_checksum     = "none"
   disk_image       = true
   disk_size        = "1M"
+  disk_discard     = "unmap"
   accelerator      = "tcg"
   headless         = true
   communicator     = "none"

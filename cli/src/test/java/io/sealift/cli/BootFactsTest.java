@@ -149,7 +149,7 @@ class BootFactsTest extends WithTransfers {
         0,
         "inherited from golden:1: boot mode UEFI, platform Windows Server 2022");
     importingAsText(plain(), "--boot-mode", "bios");
-    importingAsText(plain(), "--architecture", "arm64", "--platform", "Debian");
+    importingAsText(plain(), "--architecture", "arm64", "--platform", "Debian", "--force");
 
     assertThat(Stream.of("golden:2", "golden:3", "golden:4").map(this::facts))
         .containsExactly(

@@ -71,6 +71,11 @@ record HookScriptPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   }
 
   @Override
+  public boolean takesAnyFile() {
+    return true;
+  }
+
+  @Override
   public boolean takesSeveralDisks() {
     return true;
   }

@@ -1,11 +1,16 @@
 package io.sealift.client.follow;
 
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.follow.VmTemplatePlatform.Template;
+import io.sealift.client.format.DiskInspection;
+import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.view.SiteImage;
@@ -13,6 +18,7 @@ import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -252,12 +258,28 @@ public final class TemplateReconciler {
       turn = Optional.of(cache.awaitTurn(notes));
       cache.makeRoom(template, platform.scratchBytes(template));
       List<Path> disks = export.write();
+      if (!platform.takesAnyFile()) {
+        requireHardDisk(disks.get(0));
+      }
       // Check the space again: time has passed, and the cache may share the platform's disk.
       if (!requireRoomOnPlatform() && platform.scratchBytes(template) == 0) {
         close();
       }
       notes.accept("giving %s to %s".formatted(template.mark().source(), entry.destination()));
       return disks;
+    }
+
+    private void requireHardDisk(Path qcow2) throws IOException, CommandFailure {
+      try (DiskFile file = DiskFile.open(qcow2, Files.size(qcow2))) {
+        Optional<String> medium = new DiskInspection(Qcow2ClusterReader.of(file)).otherMedium();
+        if (medium.isPresent()) {
+          throw CommandFailure.refused(
+              "%s is %s and no hard disk, so it makes no template; get the file with 'image export', or use --run"
+                  .formatted(template.mark().source(), medium.get()));
+        }
+      } catch (FailureException | ImageRefusedException e) {
+        throw new IOException(e.getMessage(), e);
+      }
     }
 
     @Override

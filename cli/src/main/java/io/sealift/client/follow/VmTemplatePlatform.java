@@ -100,6 +100,11 @@ public interface VmTemplatePlatform {
    */
   void remove(Template template) throws IOException, InterruptedException;
 
+  /** Whether the platform can use an image that is no hard disk, such as an ISO image. */
+  default boolean takesAnyFile() {
+    return false;
+  }
+
   default boolean takesSeveralDisks() {
     return false;
   }

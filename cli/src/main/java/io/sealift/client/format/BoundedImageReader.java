@@ -12,6 +12,8 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
   /** The most bytes that one read may return. */
   static final int MAX_READ = 1 << 20;
 
+  private static final int PAGE_BYTES = 4096;
+
   /** Reads like {@link FileChannel#read(ByteBuffer, long)}. */
   @FunctionalInterface
   interface Source {
@@ -58,6 +60,38 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
       }
     }
     return bytes.flip();
+  }
+
+  /** Reads little-endian fields. Bytes outside the file read as zeros, which match no signature. */
+  ByteBuffer fields(long offset, int length) throws IOException, ImageRefusedException {
+    ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+    if (holds(offset, 1)) {
+      bytes.put(read(offset, (int) Math.min(length, size - offset), bytes.order()));
+    }
+    return bytes.clear();
+  }
+
+  /** Returns a reader for as much of this byte range as the file has. */
+  BoundedImageReader part(long offset, long length) {
+    return holds(offset, 0)
+        ? new BoundedImageReader(
+            source, start + offset, Math.max(0, Math.min(length, size - offset)))
+        : new BoundedImageReader(source, start, 0);
+  }
+
+  /**
+   * Counts the bytes in pages that are not zero. Reads the whole range, so callers must limit it.
+   */
+  long dataBytes() throws IOException, ImageRefusedException {
+    ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
+    long count = 0;
+    for (long at = 0; at < size; at += MAX_READ) {
+      ByteBuffer chunk = fields(at, MAX_READ);
+      for (int page = 0; page < MAX_READ; page += PAGE_BYTES) {
+        count += chunk.slice(page, PAGE_BYTES).equals(zeros) ? 0 : PAGE_BYTES;
+      }
+    }
+    return count;
   }
 
   boolean has(long offset, String ascii) throws IOException, ImageRefusedException {

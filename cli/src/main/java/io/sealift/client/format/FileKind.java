@@ -59,6 +59,8 @@ public enum FileKind {
       at(0, "<!DOCTYPE "),
       at(0, "<!doctype "),
       at(0, "<html")),
+  /** The small text that a checkout without Git LFS leaves in place of a large file. */
+  GIT_LFS("a Git LFS pointer", "git lfs pull --include %s", "", at(0, "version https://git-lfs")),
   /** An archive. OVA files are tar archives, too. */
   TAR("tar", "tar xf %s", "", at(257, "ustar")),
   ZIP("zip", "unzip %s", "", at(0, "PK\u0003\u0004")),

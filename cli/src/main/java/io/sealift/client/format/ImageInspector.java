@@ -78,13 +78,11 @@ public record ImageInspector(boolean allowsTruncated) {
     if (declared != ImageFormat.RAW) {
       requireMark(declared, FileKind.of(file));
     } else if (!allowsTruncated) {
-      long needed = PartitionTableReader.diskBytes(file);
+      Optional<String> cut = PartitionTable.read(file).truncation(file);
       refuseIf(
-          needed > file.size(),
-          "the disk has %d bytes, but its partition table needs %d; get the whole file, or use"
-              + " image import --allow-truncated",
-          file.size(),
-          needed);
+          cut.isPresent(),
+          "%s; get the whole file, or use image import --allow-truncated",
+          cut.orElse(""));
     }
     long sizeBytes = checkedSize(file, declared);
     requireSize(sizeBytes);

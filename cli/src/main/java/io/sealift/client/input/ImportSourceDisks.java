@@ -94,11 +94,10 @@ public final class ImportSourceDisks implements AutoCloseable {
    * and operating system that it declares.
    */
   public BootFindings findings() throws IOException {
-    return new BootFindings(
-        FirmwareDetector.onlyFirmware(disks),
-        FirmwareDetector.bootsBothWays(disks.get(0)) ? Optional.of(true) : Optional.empty(),
-        stated.ovaFirmware(),
-        stated.ovaIsWindows());
+    return stated
+        .withOnlyFirmware(FirmwareDetector.onlyFirmware(disks))
+        .withBootsBothWays(
+            FirmwareDetector.bootsBothWays(disks.get(0)) ? Optional.of(true) : Optional.empty());
   }
 
   private void add(NbdAddress address) throws IOException, InterruptedException, CommandFailure {
@@ -172,6 +171,12 @@ public final class ImportSourceDisks implements AutoCloseable {
     String name = shown.substring(shown.lastIndexOf('/') + 1);
     DiskFileRange source = file;
     Optional<FileKind> kind = new ImageInspector().detectKind(source);
+    boolean isArchive =
+        FileKind.isPackedArchive(shown) || (name.endsWith(".tar") && rules.format().isEmpty());
+    ImageRefusedException.refuseIf(
+        isArchive && TarIndex.startsWithoutDisk(file, kind.flatMap(Compression::of)),
+        "it is an archive of files, such as a container's template, and no disk; to copy it as a"
+            + " file, import the uncompressed tar with --format raw");
     Optional<Compression> compression = rules.compression(shown, kind);
     if (compression.isPresent()) {
       source = workspace.unpacked(List.of(file), name, compression.get());

@@ -95,8 +95,9 @@ final class OvaArchive {
 
   /** Returns the firmware and operating system that the OVF descriptor declares. */
   BootFindings findings() {
-    return new BootFindings(
-        Optional.empty(), Optional.empty(), description.firmware(), description.isWindows());
+    return BootFindings.NONE
+        .withOvaFirmware(description.firmware())
+        .withOvaIsWindows(description.isWindows());
   }
 
   /**
@@ -261,7 +262,10 @@ final class OvaArchive {
             + " and import the disk's file",
         image.sizeBytes(),
         disk.capacityBytes());
-    return workspace.raw(image, disk.name(), disk.capacityBytes());
+    Path raw = workspace.raw(image, disk.name(), disk.capacityBytes());
+    // Check the disk without its padding, which would hide that it was cut off.
+    var unused = rules.inspect(new DiskFileRange(raw, 0, image.sizeBytes()), ImageFormat.RAW);
+    return raw;
   }
 
   /**

@@ -9,15 +9,19 @@ import io.sealift.client.format.ImageRefusedException;
 import io.sealift.protocol.message.TextSanitizer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.io.input.BoundedInputStream;
 
 /**
  * Finds the files of a tar archive without unpacking it. It refuses the features that tar
@@ -35,6 +39,8 @@ final class TarIndex {
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final int MAX_FILES = 2_000;
+  private static final int SAMPLED_FILES = 20;
+  private static final int SAMPLED_BYTES = 16 << 20;
   private static final int CHECKED_END_BYTES = 1 << 20;
   private static final String DAMAGED = "the archive is cut off or damaged; get the file again";
 
@@ -42,6 +48,39 @@ final class TarIndex {
   private record Header(TarArchiveEntry entry, int lengthBytes) {}
 
   private TarIndex() {}
+
+  /**
+   * Whether none of the first entries has the name or size of a disk. An archive with a disk has
+   * only a few entries. False if the archive cannot be read.
+   */
+  @SuppressWarnings("checkstyle:IllegalCatch") // The libraries throw unchecked exceptions.
+  static boolean startsWithoutDisk(DiskFileRange archive, Optional<Compression> compression) {
+    try (InputStream file = new ConcatenatedInputStream(List.of(archive), done -> {});
+        InputStream plain = compression.isPresent() ? compression.get().unpack(file) : file;
+        var tar =
+            new TarArchiveInputStream(
+                BoundedInputStream.builder()
+                    .setInputStream(plain)
+                    .setMaxCount(SAMPLED_BYTES)
+                    .get())) {
+      for (int count = 0; count < SAMPLED_FILES; count++) {
+        TarArchiveEntry entry = tar.getNextEntry();
+        if (entry == null) {
+          return count > 1;
+        }
+        if (entry.isFile()
+            && (entry.getRealSize() > SAMPLED_BYTES
+                || entry
+                    .getName()
+                    .matches("(?i).*\\.(raw|img|iso|qcow2|vmdk|vhdx?|vdi|ov[af])\\b.*"))) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException | RuntimeException e) {
+      return false;
+    }
+  }
 
   /**
    * Indexes a tar archive: maps each file's name to the byte range of its content, in archive

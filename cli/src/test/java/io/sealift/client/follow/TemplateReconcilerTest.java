@@ -1,6 +1,7 @@
 package io.sealift.client.follow;
 
 import static io.sealift.client.follow.TestSite.image;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -157,6 +158,19 @@ final class TemplateReconcilerTest {
 
     assertThat(platform.names()).containsExactly("2", "3*");
     assertThat(site.exports).isEqualTo(3);
+  }
+
+  @Test
+  void anIsoImageMakesNoTemplate(@TempDir Path work) throws Exception {
+    requirePrograms("genisoimage", "qemu-img");
+    release(1);
+    String script = "mkdir t && genisoimage -quiet -o iso t && qemu-img convert -O qcow2 iso disk";
+    assertThat(new ProcessBuilder("sh", "-c", script).directory(work.toFile()).start().waitFor())
+        .isZero();
+    site.content = Optional.of(work.resolve("disk"));
+
+    assertThatThrownBy(() -> release(2)).hasMessageContaining("is an ISO image and no hard disk");
+    assertThat(platform.names()).containsExactly("1*");
   }
 
   @Test

@@ -40,6 +40,9 @@ final class TestSite implements TemplateReconciler.ImageSource {
   TemplateSpec.DiskSize size = new TemplateSpec.DiskSize(64 * MIB, MIB);
   int exports;
 
+  /** A qcow2 file that each export copies. */
+  Optional<Path> content = Optional.empty();
+
   /** Happens in the middle of each download. */
   Event duringExport = () -> {};
 
@@ -176,6 +179,9 @@ final class TestSite implements TemplateReconciler.ImageSource {
       Path file = cache.resolve(ImageNames.diskName("web", number) + ".qcow2");
       Files.write(
           file, ByteBuffer.allocate(32).putInt(QCOW2_MAGIC).putLong(24, size.sizeBytes()).array());
+      if (content.isPresent()) {
+        Files.write(file, Files.readAllBytes(content.get()));
+      }
       files.add(withLength(file, size.fileBytes()));
     }
     return files;

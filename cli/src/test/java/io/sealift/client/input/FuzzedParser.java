@@ -7,6 +7,7 @@ import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.download.ChecksumList;
 import io.sealift.client.format.DiskFileRange;
+import io.sealift.client.format.DiskInspection;
 import io.sealift.client.format.FileKind;
 import io.sealift.client.format.FirmwareDetector;
 import io.sealift.client.format.ImageFormat;
@@ -17,6 +18,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.UserMessages;
 import io.sealift.model.FailureException;
+import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.TextSanitizer;
 import java.io.IOException;
@@ -118,10 +120,14 @@ public enum FuzzedParser {
     }
   }
 
-  private static void readBootLayout(DiskFileRange disk) throws IOException {
+  private static void readBootLayout(DiskFileRange disk) throws IOException, ImageRefusedException {
     try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
       var unused = FirmwareDetector.onlyFirmware(List.of(file, file));
       var unusedToo = FirmwareDetector.bootsBothWays(file);
+      DiskInspection inspection = new DiskInspection(file);
+      var unusedResults =
+          List.of(
+              inspection.defect(false), inspection.addTo(BootFindings.NONE), inspection.waste(0));
     }
   }
 

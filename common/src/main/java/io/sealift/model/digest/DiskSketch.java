@@ -18,6 +18,7 @@ public record DiskSketch(long pages, String samples) {
   public static final int SAMPLES = 64;
 
   private static final int DIGITS = 6;
+  private static final int PAGE_BYTES = 4096;
 
   public DiskSketch {
     if (pages < 0 || !Hex.hasDigits(samples, SAMPLES * DIGITS)) {
@@ -39,6 +40,11 @@ public record DiskSketch(long pages, String samples) {
   /** Returns a copy of this sketch with its page count capped at {@code dataPages}. */
   public DiskSketch atMost(long dataPages) {
     return new DiskSketch(Math.min(pages, dataPages), samples);
+  }
+
+  /** Returns the size in bytes of the pages that are not zero. */
+  public long dataBytes() {
+    return Math.min(pages, Long.MAX_VALUE / PAGE_BYTES) * PAGE_BYTES;
   }
 
   /** Returns the MinHash sample at this index, or 0 if that sample is empty. */

@@ -1,5 +1,6 @@
 package io.sealift.protocol.api;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
@@ -11,18 +12,42 @@ import java.util.Optional;
  * @param bootsBothWays true if the system disk boots by BIOS and by UEFI
  * @param ovaFirmware the firmware that an OVA states
  * @param ovaIsWindows whether an OVA states Windows or Linux; absent for other systems
+ * @param content the kind of the first disk. Without it, the disk is not compared with the version
+ *     before
+ * @param processor the processor that the disk's boot loader needs; absent if it is unknown
  */
+@RecordBuilder
 public record BootFindings(
     Optional<Firmware> onlyFirmware,
     Optional<Boolean> bootsBothWays,
     Optional<Firmware> ovaFirmware,
-    Optional<Boolean> ovaIsWindows) {
-  public static final BootFindings NONE =
-      new BootFindings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    Optional<Boolean> ovaIsWindows,
+    Optional<DiskContent> content,
+    Optional<ProcessorFamily> processor)
+    implements BootFindingsBuilder.With {
+  public static final BootFindings NONE = BootFindingsBuilder.builder().build();
 
   /** The boot modes that can be detected in an imported file. */
   public enum Firmware {
     BIOS,
     UEFI
+  }
+
+  /** The kind of a disk, as its partition table and signatures show it. */
+  public enum DiskContent {
+    /** A boot loader, and a partition or file system with data. */
+    SYSTEM,
+    /** A file system or volume, but no system that boots. */
+    DATA,
+    /** The image of a CD or DVD. */
+    ISO,
+    /** Only zeros, or bytes without a known signature. */
+    UNKNOWN
+  }
+
+  /** Processors that cannot run each other's programs. */
+  public enum ProcessorFamily {
+    X86,
+    ARM
   }
 }

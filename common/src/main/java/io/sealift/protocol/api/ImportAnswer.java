@@ -24,6 +24,10 @@ import java.util.Optional;
  *     first
  * @param toSign the data that a publisher must sign; only in a check, and only if the disks are
  *     known
+ * @param comparesDisks true in a check if the coordinator accepts {@code force}, and the findings
+ *     {@code content} and {@code processor}
+ * @param sharedPercent roughly how much of the first disk's data the version before has, 0 to 100;
+ *     only for a new version's job, and a known kind of disk
  */
 @RecordBuilder
 public record ImportAnswer(
@@ -35,7 +39,9 @@ public record ImportAnswer(
     Optional<String> transfer,
     List<String> notices,
     List<UnfinishedImport> unfinished,
-    Optional<ToSign> toSign)
+    Optional<ToSign> toSign,
+    Optional<Boolean> comparesDisks,
+    Optional<Integer> sharedPercent)
     implements ImportAnswerBuilder.With {
 
   public ImportAnswer {

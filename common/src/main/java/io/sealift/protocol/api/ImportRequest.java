@@ -35,6 +35,7 @@ import java.util.Optional;
  * @param signature from {@code ssh-keygen -Y sign -n sealift}, over the {@code toSign} data that a
  *     dry run of the import has returned. If another import has taken that version number, the
  *     reason of the refusal is {@code SIGNATURE_MISMATCH}
+ * @param force true to accept another architecture or kind of disk than the version before has
  */
 @RecordBuilder
 public record ImportRequest(
@@ -57,7 +58,8 @@ public record ImportRequest(
     Optional<String> platform,
     Optional<ImportedFrom> importedFrom,
     Optional<BootFindings> findings,
-    @JsonView(CopyTargetRequest.Hint.class) Optional<String> signature)
+    @JsonView(CopyTargetRequest.Hint.class) Optional<String> signature,
+    Optional<Boolean> force)
     implements ImportRequestBuilder.With {
   public ImportRequest {
     disks = List.copyOf(disks);

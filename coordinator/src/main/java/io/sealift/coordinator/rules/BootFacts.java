@@ -54,6 +54,10 @@ record BootFacts(VersionId version, Traits traits) {
     return traits.bootMode().orElse("").startsWith("UEFI") ? Firmware.UEFI : Firmware.BIOS;
   }
 
+  String architecture() {
+    return traits.architecture().orElse(Build.DEFAULT_ARCHITECTURE);
+  }
+
   boolean isWindows() {
     return Traits.osTypeOf(traits.platform()).isPresent();
   }

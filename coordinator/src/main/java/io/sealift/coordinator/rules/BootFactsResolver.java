@@ -3,6 +3,7 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.api.BootFindings.Firmware;
+import io.sealift.protocol.api.BootFindings.ProcessorFamily;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.RefusedException;
@@ -78,7 +79,14 @@ final class BootFactsResolver {
     refuse(ovaAgainstDisk(typed));
     List<String> recognised = new ArrayList<>();
     Traits traits = typed;
-    Optional<Firmware> only = onlyFirmware(typed);
+    if (typed.architecture().isEmpty()
+        && found.processor().equals(Optional.of(ProcessorFamily.ARM))) {
+      traits =
+          Traits.ofImport(
+              typed.platform(), Optional.of(NextVersionValidator.ARM), typed.bootMode());
+      recognised.add("architecture arm64");
+    }
+    Optional<Firmware> only = onlyFirmware(traits);
     if (typed.bootMode().isEmpty() && only.or(found::ovaFirmware).isPresent()) {
       Firmware firmware = only.or(found::ovaFirmware).orElseThrow();
       traits = traits.withBootMode(Optional.of(firmware.name()));

@@ -73,11 +73,12 @@ record CopyVersionResolver(
   }
 
   /**
-   * Refuses a copy that would drop boot facts of the name's previous version. A copy has exactly
-   * the boot facts of its source, and inherits none.
+   * Refuses a copy that would change the architecture, or drop boot facts of the name's previous
+   * version. A copy has exactly the boot facts of its source, and inherits none.
    */
   private void requireNothingLost(String field, Image source, BootFacts before) {
-    Optional<String> lost = before.missingIn(BootFacts.of(state, source).traits());
+    BootFacts facts = BootFacts.of(state, source);
+    Optional<String> lost = before.missingIn(facts.traits());
     if (lost.isPresent()) {
       throw RefusedException.conflict(
           field + ".name",
@@ -88,6 +89,10 @@ record CopyVersionResolver(
                   lost.get(),
                   source.version(),
                   before.version().nameId().name()));
+    }
+    Optional<String> other = NextVersionValidator.otherArchitecture(facts.architecture(), before);
+    if (other.isPresent()) {
+      throw RefusedException.conflict(field + ".name", other.get());
     }
   }
 

@@ -121,7 +121,10 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
 
   Traits newTraits(ImportRequest request) {
     ImageVersions named = new ImageVersions(state, new ImageNameId(account, request.name()));
-    return new BootFactsResolver(request).after(BootFacts.ofNewest(named)).traits();
+    return new BootFactsResolver(request)
+        .after(BootFacts.ofNewest(named))
+        .traits()
+        .withContent(NextVersionValidator.knownContent(request));
   }
 
   private static void requireKnownMachine(ImportRequest request) {

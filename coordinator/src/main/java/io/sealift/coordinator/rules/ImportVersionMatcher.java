@@ -296,6 +296,7 @@ public final class ImportVersionMatcher {
     machine.requireTypedModeFits();
     Optional<Image> same = verdict.image().or(() -> verdict.seed().map(SeedImport::original));
     if (same.isEmpty()) {
+      new NextVersionValidator(named, request).requireFit();
       return verdict.withNotice(machine.after(BootFacts.ofNewest(named)).notice());
     }
     BootFacts facts = BootFacts.of(state, same.get());
@@ -383,6 +384,8 @@ public final class ImportVersionMatcher {
         Optional.empty(),
         verdict.notices(),
         unfinished(verdict.version()),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.ImageId;
 import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.BootFindings.DiskContent;
 import io.sealift.protocol.api.Build;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
@@ -44,7 +45,11 @@ public record ExtendedImageAttributes(ImageId imageId, Status status, Traits tra
     DEPRECATED
   }
 
-  /** Operating system and hardware features of the image, in the values of the ECS interface. */
+  /**
+   * Operating system and hardware features of the image, in the values of the ECS interface.
+   *
+   * @param content the kind of the first disk, if its import has recognised one
+   */
   @RecordBuilder
   public record Traits(
       Optional<String> family,
@@ -56,7 +61,8 @@ public record ExtendedImageAttributes(ImageId imageId, Status status, Traits tra
       Optional<String> nvmeSupport,
       Optional<String> imdsSupport,
       Optional<String> version,
-      Optional<String> secureBoot)
+      Optional<String> secureBoot,
+      Optional<DiskContent> content)
       implements ExtendedImageAttributesTraitsBuilder.With {
     public static final Traits NONE = ExtendedImageAttributesTraitsBuilder.builder().build();
 

@@ -58,6 +58,7 @@ final class DocumentedErrorsTest {
           Optional.empty(),
           Optional.of("v2"),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private ApiFixture api;

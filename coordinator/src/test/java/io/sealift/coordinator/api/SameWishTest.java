@@ -48,7 +48,8 @@ final class SameWishTest {
           Optional.of("supported"),
           Optional.of("v2"),
           Optional.of("7"),
-          Optional.of("supported"));
+          Optional.of("supported"),
+          Optional.empty());
 
   /** How a request arrives. The console and the command line use REST. */
   private enum Way {

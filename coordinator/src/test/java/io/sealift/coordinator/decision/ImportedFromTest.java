@@ -54,7 +54,8 @@ class ImportedFromTest {
         Optional.of("Debian"),
         Optional.of(file),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        empty());
   }
 
   @Test

@@ -163,7 +163,8 @@ final class TestName {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        empty());
   }
 
   TargetCopy uploaded(AccountId account, ImportRequest request) {

@@ -182,6 +182,7 @@ final class TestStores {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())));
     work();
     TargetCopy target = cluster.target(job, FakeRegions.NORTH);

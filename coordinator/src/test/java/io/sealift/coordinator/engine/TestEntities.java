@@ -156,7 +156,8 @@ final class TestEntities {
                 Optional.of("supported"),
                 Optional.of("v2"),
                 Optional.of("7"),
-                Optional.of("supported"))));
+                Optional.of("supported"),
+                Optional.empty())));
     all.put("image-profile-empty", ExtendedImageAttributes.of(IMAGE));
     all.put(
         "snapshot-profile",

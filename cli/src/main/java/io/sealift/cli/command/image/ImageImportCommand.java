@@ -8,6 +8,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.ImportSourceDisks;
 import io.sealift.client.report.CommandFailure;
@@ -90,6 +91,13 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       converter = PathConverter.Unrestricted.class)
   private @Nullable Path keyFile;
 
+  @Option(
+      names = "--force",
+      description =
+          "Also if the disk is cut off, was not shut down, or is of another kind than the version"
+              + " before.")
+  private boolean force;
+
   @Mixin private ImportFileOptions files;
 
   @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
@@ -111,6 +119,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     DiskInput given = DiskInput.parse(argument, "FILE");
     files.check(given);
+    files.allowsTruncated |= force;
     if (keyFile != null) {
       signing =
           Optional.of(
@@ -179,13 +188,26 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       try (ProgressDisplay display = progress()) {
         disks = files.hash(source, display, this::note);
       }
-      request = BootOptions.withFindings(request, source.findings(), notes());
       request = request.withDisks(disks.stream().map(HashedDisk::description).toList());
+      ImportDiskChecks checks = new ImportDiskChecks(source.disks());
+      if (!force) {
+        checks.requireSound(client, request, files.allowsTruncated);
+      }
+      request = BootOptions.withFindings(request, source.findings(), notes());
+      if (check.comparesDisks().orElse(false)) {
+        request =
+            checks.withFindings(request).withForce(force ? Optional.of(true) : Optional.empty());
+      } else {
+        note("the head office needs an upgrade to compare the disk with the version before");
+      }
 
       ImportAnswer answer =
           signing.isEmpty()
               ? ask(client, request)
               : signing.get().send(request, signed -> ask(client, signed));
+      if (answer.outcome().is(Outcome.NEW_VERSION)) {
+        checks.explainCost(request, answer, notes());
+      }
       ImportResult result;
       if (answer.transfer().isEmpty()) {
         result = unchanged(client, request, answer);
@@ -195,6 +217,8 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       }
       origin.imported();
       return result;
+    } catch (ImageRefusedException e) {
+      throw origin.refused(CommandFailure.refused(String.valueOf(e.getMessage()), e));
     }
   }
 

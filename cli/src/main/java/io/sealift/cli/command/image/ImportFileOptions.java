@@ -64,8 +64,8 @@ final class ImportFileOptions {
 
   @Option(
       names = "--allow-truncated",
-      description = "Import a raw disk that is shorter than its partition table says.")
-  private boolean allowsTruncated;
+      description = "Import a disk that is shorter than its partition table says.")
+  boolean allowsTruncated;
 
   @Option(
       names = "--temp-dir",

@@ -197,6 +197,7 @@ record CreateImageAction(EcsActionContext services) {
             "v1",
             "v2"),
         given.text("ImageVersion"),
-        given.oneOf(SECURE_BOOT, RpcException.invalid(SECURE_BOOT), "supported", "unsupported"));
+        given.oneOf(SECURE_BOOT, RpcException.invalid(SECURE_BOOT), "supported", "unsupported"),
+        Optional.empty());
   }
 }

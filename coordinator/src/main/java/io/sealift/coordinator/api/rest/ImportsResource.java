@@ -100,7 +100,8 @@ public record ImportsResource(TransferTicketIssuer offers) {
         new ImportVersionMatcher(state, call.account(), request, call.identity()::covers);
     return SeedKeyRestrictions.of(state, call.account(), call.identity().scope())
         .map(key -> comparison.answer(key.verdict(request)))
-        .orElseGet(comparison::check);
+        .orElseGet(comparison::check)
+        .withComparesDisks(Optional.of(true));
   }
 
   private static Response decided(ImportAnswer answer) {

@@ -8,6 +8,7 @@ import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.rules.ImportRequestValidator;
 import io.sealift.coordinator.rules.ImportVersionMatch;
 import io.sealift.coordinator.rules.ImportVersionMatcher;
+import io.sealift.coordinator.rules.NextVersionValidator;
 import io.sealift.coordinator.rules.PublisherSignatureValidator;
 import io.sealift.coordinator.rules.SeedKeyRestrictions;
 import io.sealift.coordinator.state.CopyJob;
@@ -245,7 +246,12 @@ public final class ImportDecider implements Decider {
         target.filter(TargetCopy::imported).map(found -> found.transfer().word()),
         verdict.notices(),
         comparison.unfinished(version),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        verdict.outcome() == Outcome.NEW_VERSION
+            ? new NextVersionValidator(new ImageVersions(state(), nameId()), request)
+                .sharedPercent(this::isInScope)
+            : Optional.empty());
   }
 
   private void requireRoom() {

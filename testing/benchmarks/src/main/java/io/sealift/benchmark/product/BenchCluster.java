@@ -161,6 +161,8 @@ public final class BenchCluster implements AutoCloseable {
             name,
             "--format",
             "raw",
+            // The cases import unrelated disks under one name.
+            "--force",
             image.file().toString());
     if (imported.path("upToDate").asBoolean()) {
       throw new IOException("nothing was imported: %s has this content already".formatted(name));

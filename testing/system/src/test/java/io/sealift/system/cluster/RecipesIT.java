@@ -141,7 +141,12 @@ class RecipesIT {
 
     new Workplace(directory, pushKey)
         .with("CHECKPOINT_DISABLE", "1")
-        .run(List.of("packer build ."));
+        // This guest has no SSH server, so the provisioner is only validated.
+        .run(
+            List.of(
+                "packer validate .",
+                "sed -i '/provisioner/,/}/d' build.pkr.hcl",
+                "packer build ."));
 
     owner.assertExportIsSame("web", "west", disk);
   }

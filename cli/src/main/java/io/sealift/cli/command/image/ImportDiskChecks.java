@@ -1,0 +1,78 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.disk.LocalDisk;
+import io.sealift.client.format.DiskInspection;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.report.UserMessages;
+import io.sealift.model.digest.DiskSketch;
+import io.sealift.protocol.api.BootFindings;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.TransferApi;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Refuses the broken disks of an import, and explains the expensive ones. Not thread-safe. */
+final class ImportDiskChecks {
+  /** A rebuilt system shares far more of its data with the version before. */
+  private static final int LOW_SHARE_PERCENT = 25;
+
+  private final List<DiskInspection> disks = new ArrayList<>();
+
+  ImportDiskChecks(List<LocalDisk> files) throws IOException, ImageRefusedException {
+    for (LocalDisk file : files) {
+      disks.add(new DiskInspection(file));
+    }
+  }
+
+  /** Adds the findings that the coordinator compares with the version before. */
+  ImportRequest withFindings(ImportRequest request) throws IOException, ImageRefusedException {
+    return request.withFindings(
+        Optional.of(disks.get(0).addTo(request.findings().orElse(BootFindings.NONE))));
+  }
+
+  /**
+   * Refuses a disk that is not whole or not at rest. The disks of an existing version pass, so that
+   * they can still seed or repair a site.
+   */
+  void requireSound(ApiClient client, ImportRequest request, boolean allowsTruncated)
+      throws IOException, ImageRefusedException, InterruptedException {
+    for (int disk = 0; disk < disks.size(); disk++) {
+      Optional<String> defect = disks.get(disk).defect(allowsTruncated);
+      if (defect.isPresent()
+          && client
+              .call(TransferApi.CHECK_IMPORT, request)
+              .outcome()
+              .is(ImportAnswer.Outcome.NEW_VERSION)) {
+        throw new ImageRefusedException(prefix(disk) + defect.get() + ", or add --force");
+      }
+    }
+  }
+
+  /** Warns if a new version costs the sites far more traffic than its changed files would. */
+  void explainCost(ImportRequest request, ImportAnswer answer, UserMessages notes)
+      throws IOException, ImageRefusedException {
+    for (int disk = 0; disk < disks.size(); disk++) {
+      long bytes = request.disks().get(disk).sketch().map(DiskSketch::dataBytes).orElse(0L);
+      if (bytes < DiskInspection.NOTABLE_BYTES) {
+        continue;
+      }
+      Optional<String> waste = disks.get(disk).waste(bytes);
+      if (waste.isPresent()) {
+        notes.warn(prefix(disk) + "sites receive needless data: " + waste.get());
+      } else if (disk == 0 && answer.sharedPercent().orElse(100) < LOW_SHARE_PERCENT) {
+        notes.warn(
+            "most of the disk's %s differ from the version before, so sites may receive them whole: %s"
+                .formatted(QuantityFormat.bytes(bytes), disks.get(0).causeOfDifference()));
+      }
+    }
+  }
+
+  private String prefix(int disk) {
+    return disks.size() == 1 ? "" : "disk %d: ".formatted(disk);
+  }
+}

@@ -1,0 +1,85 @@
+package io.sealift.client.format;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * The header of ext2, ext3 and ext4. No directory, inode or bitmap is read.
+ *
+ * <p>Little-endian: 0 inodes, 4 blocks, 12 free blocks, 16 free inodes, 20 first block, 24 block
+ * size, 32 blocks per group, 56 signature, 58 state, 76 revision, 88 inode size, 92 compatible
+ * features, 96 incompatible features, 206 reserved descriptor blocks, 268 the journal's extents,
+ * 332 its size, 584 blocks of metadata. The upper halves of the counts are ignored, so sizes from
+ * 16 TiB on are too low.
+ */
+record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
+  private static final int CLEAN = 1;
+  private static final int HAS_ERRORS = 2;
+  private static final int NEEDS_RECOVERY = 4;
+  private static final int JOURNAL_DEVICE = 8;
+  private static final int SPARSE_SUPER2 = 0x200;
+
+  /** The start of an extent tree with one entry and no further levels. */
+  private static final long ONE_EXTENT = 0x0000_0004_0001_f30aL;
+
+  static ExtSuperblock read(BoundedImageReader volume) throws IOException, ImageRefusedException {
+    return new ExtSuperblock(volume, volume.fields(1024, 1024));
+  }
+
+  /** The signature has only two bytes, so random data can have it too. */
+  boolean isPlausible() {
+    return number(24) <= 6
+        && number(76) <= 1
+        && number(32) > 0
+        && (number(96) & JOURNAL_DEVICE) == 0;
+  }
+
+  long sizeBytes() {
+    return bytes(number(4));
+  }
+
+  /** Describes why the file system is not whole or not at rest, with the cure. */
+  Optional<String> defect() throws IOException, ImageRefusedException {
+    if ((fields.getShort(58) & HAS_ERRORS) != 0) {
+      return Optional.of("is marked as having errors; repair it with e2fsck");
+    }
+    if ((fields.getShort(58) & CLEAN) == 0 || (number(96) & NEEDS_RECOVERY) != 0) {
+      return Optional.of(
+          "was not unmounted, so writes may be missing; shut the VM down or freeze it first");
+    }
+    // Each block group whose number is a power of 3 starts with a backup of this header.
+    for (long group = 1;
+        group < number(4) / number(32) && (number(92) & SPARSE_SUPER2) == 0;
+        group *= 3) {
+      long at = bytes(number(20) + group * number(32));
+      if (volume.holds(at, 1024) && volume.fields(at, 1024).getShort(56) != fields.getShort(56)) {
+        return Optional.of(
+            "lacks its backup superblock at byte %d; get the whole file".formatted(at));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Estimates how many bytes would not be zero after trimming. */
+  long liveBytes() throws IOException, ImageRefusedException {
+    long used = bytes(number(4) - number(12));
+    if (number(584) == 0 || fields.getLong(268) != ONE_EXTENT) {
+      return used;
+    }
+    // Inode tables and the journal count as used, but are mostly zeros, and would hide deleted
+    // data.
+    long inodes = (number(0) - number(16)) * fields.getShort(88);
+    long journal = volume.part(bytes(number(288)), Math.min(number(332), 128 << 20)).dataBytes();
+    long bitmapsAndDescriptors = 2 * (number(4) / number(32)) + fields.getShort(206);
+    return used - bytes(number(584) - bitmapsAndDescriptors) + inodes + journal;
+  }
+
+  private long bytes(long blocks) {
+    return blocks << (10 + number(24));
+  }
+
+  private long number(int offset) {
+    return Integer.toUnsignedLong(fields.getInt(offset));
+  }
+}

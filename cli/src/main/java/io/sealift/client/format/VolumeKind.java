@@ -1,0 +1,67 @@
+package io.sealift.client.format;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * The contents of a partition or of a disk without partitions, recognized by a signature as blkid
+ * does.
+ */
+enum VolumeKind {
+  ISO(32_768, "\u0001CD001"),
+  LUKS(0, "LUKS\u00ba\u00be"),
+  BITLOCKER(3, "-FVE-FS-"),
+  LVM(512, "LABELONE"),
+  XFS(0, "XFSB"),
+  SQUASHFS(0, "hsqs"),
+  NTFS(3, "NTFS    "),
+  EXFAT(3, "EXFAT   "),
+  FAT16(54, "FAT1"),
+  FAT32(82, "FAT32"),
+  SWAP(4086, "SWAPSPACE2"),
+  HIBERNATION(4086, "S1SUSPEND"),
+  EROFS(1024, "\u00e2\u00e1\u00f5\u00e0"),
+  EXT(1080, "S\u00ef"),
+  BTRFS(65_600, "_BHRfS_M"),
+  /** Matches any bytes, so it must be last. */
+  UNKNOWN(0, "");
+
+  private final int offset;
+  private final String signature;
+
+  VolumeKind(int offset, String signature) {
+    this.offset = offset;
+    this.signature = signature;
+  }
+
+  static VolumeKind of(BoundedImageReader volume) throws IOException, ImageRefusedException {
+    for (VolumeKind kind : values()) {
+      if (kind.matches(volume)) {
+        return kind;
+      }
+    }
+    return UNKNOWN;
+  }
+
+  boolean matches(BoundedImageReader volume) throws IOException, ImageRefusedException {
+    return volume.has(offset, signature)
+        && (this != EXT || ExtSuperblock.read(volume).isPlausible());
+  }
+
+  /** Returns the size in bytes that the volume's header states, or 0 if it is unknown. */
+  long statedBytes(BoundedImageReader volume) throws IOException, ImageRefusedException {
+    ByteBuffer head = volume.fields(0, 2048);
+    return switch (this) {
+      case EXT -> ExtSuperblock.read(volume).sizeBytes();
+      // These headers have a number of blocks, and the block size or its logarithm.
+      case XFS -> head.order(ByteOrder.BIG_ENDIAN).getLong(8) * head.getInt(4);
+      case NTFS -> head.getLong(40) * head.getShort(11);
+      case EROFS -> (long) head.getInt(1060) << head.get(1036);
+      case ISO -> (long) volume.fields(32_848, 4).getInt() * volume.fields(32_896, 2).getShort();
+      case SQUASHFS -> head.getShort(28) == 4 ? head.getLong(40) : 0; // bytes_used of version 4
+      case BTRFS -> volume.fields(65_745, 8).getLong(); // dev_item.total_bytes
+      default -> 0;
+    };
+  }
+}

@@ -1,0 +1,164 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.digest.DiskSketch;
+import io.sealift.protocol.api.BootFindings;
+import io.sealift.protocol.api.BootFindings.DiskContent;
+import io.sealift.protocol.api.BootFindings.ProcessorFamily;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.config.ByteSize;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Compares an import with the version before, so that a failed or mistaken build does not replace
+ * it. The evidence comes from the client, so this guards only against accidents.
+ */
+public record NextVersionValidator(ImageVersions named, ImportRequest request) {
+  static final String ARM = "arm64";
+
+  /** Empty file systems have less data than this, and even small operating systems have more. */
+  private static final long SMALLEST_SYSTEM_BYTES = 8 << 20;
+
+  private static final int SUSPICIOUS_SHRINK_FACTOR = 20;
+
+  /** Partition tables, or a server's error message, have no more data than this. */
+  private static final long BLANK_BYTES = 64 << 10;
+
+  /** A version of unknown kind with this much data may be a system that 0.1.0 has imported. */
+  private static final long USUAL_SYSTEM_BYTES = 256 << 20;
+
+  /**
+   * Refuses the import with {@code CONFLICT} if it cannot be the next version, unless it is forced.
+   */
+  void requireFit() {
+    if (request.force().orElse(false)) {
+      return;
+    }
+    Optional<String> detected =
+        request
+            .findings()
+            .flatMap(BootFindings::processor)
+            .map(family -> family == ProcessorFamily.ARM ? ARM : Build.DEFAULT_ARCHITECTURE);
+    Optional<String> architecture = request.architecture().or(() -> detected);
+    if (detected.isPresent() && differ(detected.get(), architecture.orElseThrow())) {
+      throw RefusedException.conflict(
+          "architecture",
+          "the disk's boot loader is for %s; correct the option, or add --force"
+              .formatted(detected.get()));
+    }
+    Optional<Image> before = before();
+    // An import of the same bytes only corrects the boot facts.
+    if (before.isEmpty()
+        || before.get().digest(named.state()).equals(Optional.of(request.build().digest()))) {
+      return;
+    }
+    BootFacts facts = BootFacts.of(named.state(), before.get());
+    Optional<String> objection =
+        architecture
+            .flatMap(
+                own ->
+                    otherArchitecture(own, facts)
+                        .map(
+                            text ->
+                                "%s, or import with --architecture %s --force"
+                                    .formatted(text, own)))
+            .or(
+                () ->
+                    request
+                        .findings()
+                        .flatMap(BootFindings::content)
+                        .flatMap(content -> otherContent(content, before.get(), facts))
+                        .map(text -> text + "; check the build, or add --force"));
+    if (objection.isPresent()) {
+      throw RefusedException.conflict("name", objection.get());
+    }
+  }
+
+  /** Describes the conflict if the hosts of the version before cannot run this architecture. */
+  static Optional<String> otherArchitecture(String architecture, BootFacts before) {
+    return differ(architecture, before.architecture())
+        ? Optional.of(
+            "this build is for %s, but %s is for %s; use one name for each architecture, such as %s-%1$s"
+                .formatted(
+                    architecture,
+                    before.version(),
+                    before.architecture(),
+                    before.version().nameId().name()))
+        : Optional.empty();
+  }
+
+  private static boolean differ(String architecture, String other) {
+    return architecture.equals(ARM) != other.equals(ARM);
+  }
+
+  private Optional<String> otherContent(DiskContent content, Image before, BootFacts facts) {
+    DiskContent old = facts.traits().content().orElse(DiskContent.UNKNOWN);
+    long bytes = request.disks().get(0).sketch().map(DiskSketch::dataBytes).orElse(Long.MAX_VALUE);
+    long oldBytes = sketch(before).map(DiskSketch::dataBytes).orElse(0L);
+    boolean isEmptied =
+        old == DiskContent.SYSTEM
+            ? bytes < Math.min(SMALLEST_SYSTEM_BYTES, oldBytes / SUSPICIOUS_SHRINK_FACTOR)
+            : bytes <= BLANK_BYTES && oldBytes >= USUAL_SYSTEM_BYTES;
+    if (isEmptied) {
+      return Optional.of(
+          "the disk is almost empty: it has %s of data, but %s has %s"
+              .formatted(ByteSize.rounded(bytes), before.version(), ByteSize.rounded(oldBytes)));
+    }
+    boolean gainsBootLoader = old == DiskContent.DATA && content == DiskContent.SYSTEM;
+    if (old != DiskContent.UNKNOWN && content != old && !gainsBootLoader) {
+      return Optional.of(
+          "the disk %s, but %s %s".formatted(describe(content), before.version(), describe(old)));
+    }
+    return old == DiskContent.SYSTEM && request.disks().size() < before.snapshots().size()
+        ? Optional.of(
+            "%s has %d disks, but this build has only %d"
+                .formatted(before.version(), before.snapshots().size(), request.disks().size()))
+        : Optional.empty();
+  }
+
+  private static String describe(DiskContent content) {
+    return switch (content) {
+      case SYSTEM -> "has a bootable system";
+      case DATA -> "has a file system without a boot loader or system partition";
+      case ISO -> "is an ISO image";
+      case UNKNOWN -> "has no known file system";
+    };
+  }
+
+  static Optional<DiskContent> knownContent(ImportRequest request) {
+    return request
+        .findings()
+        .flatMap(BootFindings::content)
+        .filter(content -> content != DiskContent.UNKNOWN);
+  }
+
+  /**
+   * Estimates how much of the first disk's data the version before has, from 0 to 100. Empty for an
+   * unknown kind of disk, or if the access key may not read that version.
+   */
+  public Optional<Integer> sharedPercent(Predicate<Image> isInScope) {
+    return knownContent(request)
+        .flatMap(known -> before())
+        .filter(image -> named.images(image.version()).anyMatch(isInScope))
+        .flatMap(this::sketch)
+        .flatMap(old -> request.disks().get(0).sketch().map(own -> (int) (100 * own.shareIn(old))));
+  }
+
+  /** Ignores a withdrawn version, because that may have been the mistaken build. */
+  private Optional<Image> before() {
+    return BootFacts.ofNewest(named)
+        .map(BootFacts::version)
+        .filter(id -> !Version.of(named.state(), id).has(Version.Status.WITHDRAWN))
+        .flatMap(id -> named.images(id).filter(Image::isFinished).findFirst());
+  }
+
+  private Optional<DiskSketch> sketch(Image image) {
+    return named.state().snapshot(image.snapshots().get(0)).flatMap(Snapshot::sketch);
+  }
+}
