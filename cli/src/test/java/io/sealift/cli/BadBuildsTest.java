@@ -50,7 +50,7 @@ class BadBuildsTest extends WithTransfers {
           system           | table                                   | almost empty
           system           | truncate -s 32M d                       | almost empty
           system           | echo 'Not found' >d; truncate -s 512 d  | almost empty
-          files 5M; system | files 0; system                         | almost empty
+          files 9M; system | files 0; system                         | almost empty
           system           | table; ext                              | without a boot loader
           system           | bare                                    | without a boot loader
           esp; x86; ext    | esp; ext                                | without a boot loader
@@ -106,7 +106,7 @@ class BadBuildsTest extends WithTransfers {
   @CsvSource({"qcow2,qcow2", "vmdk,vmdk", "vpc,vhd", "vhdx,vhdx", "vdi,vdi"})
   void aCutDiskIsRefusedInEachFormat(String driver, String format) throws Exception {
     String script =
-        "system; truncate -s 10M d; qemu-img convert -O %s d c; mv c d".formatted(driver);
+        "system; truncate -s 12M d; qemu-img convert -O %s d c; mv c d".formatted(driver);
 
     assertEnded(built(script, "--format", format), 4, "its partition table needs");
     assertPasses(built(script, "--format", format, "--allow-truncated"));

@@ -9,9 +9,9 @@ import java.util.Optional;
  *
  * <p>Little-endian: 0 inodes, 4 blocks, 12 free blocks, 16 free inodes, 20 first block, 24 block
  * size, 32 blocks per group, 56 signature, 58 state, 76 revision, 88 inode size, 92 compatible
- * features, 96 incompatible features, 206 reserved descriptor blocks, 268 the journal's extents,
- * 332 its size, 584 blocks of metadata. The upper halves of the counts are ignored, so sizes from
- * 16 TiB on are too low.
+ * features, 96 incompatible features, 206 reserved descriptor blocks, 268 the journal's extents
+ * (270 count, 274 depth, 280 entries with 4 length and 8 start), 584 blocks of metadata. The upper
+ * halves of the counts are ignored, so sizes from 16 TiB on are too low.
  */
 record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
   private static final int CLEAN = 1;
@@ -20,8 +20,7 @@ record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
   private static final int JOURNAL_DEVICE = 8;
   private static final int SPARSE_SUPER2 = 0x200;
 
-  /** The start of an extent tree with one entry and no further levels. */
-  private static final long ONE_EXTENT = 0x0000_0004_0001_f30aL;
+  private static final int EXTENT_SIGNATURE = 0xf30a;
 
   static ExtSuperblock read(BoundedImageReader volume) throws IOException, ImageRefusedException {
     return new ExtSuperblock(volume, volume.fields(1024, 1024));
@@ -64,13 +63,20 @@ record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
   /** Estimates how many bytes would not be zero after trimming. */
   long liveBytes() throws IOException, ImageRefusedException {
     long used = bytes(number(4) - number(12));
-    if (number(584) == 0 || fields.getLong(268) != ONE_EXTENT) {
+    if (number(584) == 0 || fields.getChar(268) != EXTENT_SIGNATURE || fields.getChar(274) != 0) {
       return used;
     }
     // Inode tables and the journal count as used, but are mostly zeros, and would hide deleted
     // data.
     long inodes = (number(0) - number(16)) * fields.getShort(88);
-    long journal = volume.part(bytes(number(288)), Math.min(number(332), 128 << 20)).dataBytes();
+    long journal = 0;
+    for (int extent = 0; extent < Math.min(4, fields.getChar(270)); extent++) {
+      int at = 280 + 12 * extent;
+      journal +=
+          volume
+              .part(bytes(number(at + 8)), Math.min(bytes(fields.getChar(at + 4)), 128 << 20))
+              .dataBytes();
+    }
     long bitmapsAndDescriptors = 2 * (number(4) / number(32)) + fields.getShort(206);
     return used - bytes(number(584) - bitmapsAndDescriptors) + inodes + journal;
   }

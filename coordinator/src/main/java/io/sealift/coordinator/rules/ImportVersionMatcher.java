@@ -18,6 +18,7 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
+import io.sealift.protocol.api.ImportAnswerBuilder;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.api.OpenEnum;
@@ -375,18 +376,13 @@ public final class ImportVersionMatcher {
 
   /** Converts the match to the API's response. The caller adds the job, if it starts one. */
   public ImportAnswer answer(ImportVersionMatch verdict) {
-    return new ImportAnswer(
-        OpenEnum.of(verdict.outcome()),
-        request.name(),
-        verdict.version().map(VersionId::number),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        verdict.notices(),
-        unfinished(verdict.version()),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return ImportAnswerBuilder.builder()
+        .outcome(OpenEnum.of(verdict.outcome()))
+        .name(request.name())
+        .version(verdict.version().map(VersionId::number))
+        .notices(verdict.notices())
+        .unfinished(unfinished(verdict.version()))
+        .build();
   }
 
   /** Returns this name's unfinished imports in the region, except that of version {@code own}. */
