@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
 import java.util.List;
@@ -63,7 +64,10 @@ class ImportedFromTest {
     web.imported();
     web.set(TestRule.to(SOUTH));
     web.stores.backUp();
-    web.imported(ACME, request("arm64", FILE));
+    BootFindings found =
+        BootFindings.NONE.withContent(Optional.of(BootFindings.DiskContent.SYSTEM));
+    web.imported(
+        ACME, request("arm64", FILE).withForce(Optional.of(true)).withFindings(Optional.of(found)));
 
     web.stores.restore();
     web.work();
@@ -74,8 +78,10 @@ class ImportedFromTest {
         .extracting(
             ExtendedImageAttributes.Traits::platform,
             ExtendedImageAttributes.Traits::architecture,
-            ExtendedImageAttributes.Traits::bootMode)
-        .containsExactly(Optional.of("Debian"), Optional.of("arm64"), Optional.of("UEFI"));
+            ExtendedImageAttributes.Traits::bootMode,
+            ExtendedImageAttributes.Traits::content)
+        .containsExactly(
+            Optional.of("Debian"), Optional.of("arm64"), Optional.of("UEFI"), found.content());
   }
 
   @Test

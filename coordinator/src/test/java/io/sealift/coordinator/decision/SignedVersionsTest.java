@@ -281,7 +281,12 @@ class SignedVersionsTest {
     ImportRequest next = build();
     ImportRequest forged = next.withPlatform(Optional.of("Windows")).withRequestToken("thief");
     web.imported(ACME, forged);
-    web.uploaded(ACME, forged.withArchitecture(Optional.of("arm64")).withRequestToken("running"));
+    web.uploaded(
+        ACME,
+        forged
+            .withArchitecture(Optional.of("arm64"))
+            .withForce(Optional.of(true))
+            .withRequestToken("running"));
 
     Image released = web.imported(ACME, signed(next, publisher));
 
