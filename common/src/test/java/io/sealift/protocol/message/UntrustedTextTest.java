@@ -42,6 +42,7 @@ class UntrustedTextTest {
           "BackupsChecked.recoveryKey",
           "HeldBackup.state",
           "JournalPosition.term",
+          "SiteDiagnosed.zone",
           // Only programs read them.
           "AgentRegistered.grantPublicKey",
           "AgentRegistered.signingPublicKey",

@@ -35,7 +35,9 @@ class VersionMessagesTest {
   void aChatHearsOfAReadyVersionOnlyIfItNeedsAnApproval() {
     web.imported();
     web.set(TestRule.to(FakeRegions.SOUTH));
-    Webhook hook = new Webhook("wh-1", "https://chat", "", List.of(), List.of(), Optional.empty());
+    Webhook hook =
+        new Webhook(
+            "wh-1", "https://chat", "", List.of(), List.of(), Optional.empty(), Optional.empty());
     web.cluster.state.apply(hook.key(), hook);
 
     web.imported();
