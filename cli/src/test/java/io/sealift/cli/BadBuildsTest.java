@@ -178,4 +178,17 @@ class BadBuildsTest extends WithTransfers {
     assertThat(built("files 12M; cp t/file kept; table; ext -b 4096").err()).isEmpty();
     assertThat(built("cp kept t; table; ext -b 4096").err()).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({"table, almost empty", "iso, is an ISO image"})
+  void aCopyFromAnotherNameIsCheckedToo(String script, String evidence) throws Exception {
+    assertPasses(built("system"));
+    shell(FUNCTIONS + script);
+    json("image import %s -r a -n other".formatted(directory.resolve("d")));
+
+    assertEnded(
+        CliRun.of(environment(), "image", "copy", "other", "--to", "a", "--name", "golden"),
+        4,
+        evidence);
+  }
 }

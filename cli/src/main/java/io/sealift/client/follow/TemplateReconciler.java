@@ -13,6 +13,7 @@ import io.sealift.client.trust.TrustedKeysFile;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.runtime.privilege.RootPathChecks;
@@ -43,6 +44,8 @@ public final class TemplateReconciler {
 
   /** The error message if removing an incompletely imported template has failed. */
   private Optional<String> unfinished = Optional.empty();
+
+  private boolean isPilot;
 
   /** The ids of the templates that this pass could not remove, and will not try again. */
   private final Set<String> stayed = new HashSet<>();
@@ -117,6 +120,7 @@ public final class TemplateReconciler {
       return;
     }
     latest.notice().ifPresent(notes);
+    isPilot = latest.state().is(VersionState.READY);
     ImageJson image = latest.image();
     requireTrusted(image);
     TemplateOwnershipTag mark =
@@ -182,6 +186,11 @@ public final class TemplateReconciler {
   /** Frees space before an import by removing the templates that are already obsolete. */
   private interface TemplatePruner {
     void run() throws InterruptedException;
+  }
+
+  /** Whether the pass has tried a version that is not released yet. */
+  public boolean hasTriedPilotVersion() {
+    return isPilot;
   }
 
   private List<Template> add(

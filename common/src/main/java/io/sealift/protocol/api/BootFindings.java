@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param bootsBothWays true if the system disk boots by BIOS and by UEFI
  * @param ovaFirmware the firmware that an OVA states
  * @param ovaIsWindows whether an OVA states Windows or Linux; absent for other systems
- * @param content the kind of the first disk. Without it, the disk is not compared with the version
+ * @param content the kind of the first disk. Without it, only its size is compared with the version
  *     before
  * @param processor the processor that the disk's boot loader needs; absent if it is unknown
  */

@@ -68,6 +68,11 @@ record CopyVersionResolver(
                   ImportRequestValidator.requireNotWithdrawn(
                       state, own.id(), field + ".name", build));
       BootFacts.ofNewest(own).ifPresent(before -> requireNothingLost(field, source, before));
+      Optional<String> other = NextVersionValidator.otherContent(own, source);
+      if (other.isPresent()) {
+        throw RefusedException.conflict(
+            field + ".name", other.get() + "; if that is intended, import its file with --force");
+      }
     }
     return Optional.of(version);
   }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.digest.DiskSketch;
 import io.sealift.protocol.api.BootFindings;
@@ -52,7 +53,7 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
           "the disk's boot loader is for %s; correct the option, or add --force"
               .formatted(detected.get()));
     }
-    Optional<Image> before = before();
+    Optional<Image> before = before(named);
     // An import of the same bytes only corrects the boot facts.
     if (before.isEmpty()
         || before.get().digest(named.state()).equals(Optional.of(request.build().digest()))) {
@@ -70,10 +71,12 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
                                     .formatted(text, own)))
             .or(
                 () ->
-                    request
-                        .findings()
-                        .flatMap(BootFindings::content)
-                        .flatMap(content -> otherContent(content, before.get(), facts))
+                    otherContent(
+                            named.state(),
+                            request.findings().flatMap(BootFindings::content),
+                            request.disks().get(0).sketch(),
+                            request.disks().size(),
+                            before.get())
                         .map(text -> text + "; check the build, or add --force"));
     if (objection.isPresent()) {
       throw RefusedException.conflict("name", objection.get());
@@ -97,10 +100,31 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
     return architecture.equals(ARM) != other.equals(ARM);
   }
 
-  private Optional<String> otherContent(DiskContent content, Image before, BootFacts facts) {
-    DiskContent old = facts.traits().content().orElse(DiskContent.UNKNOWN);
-    long bytes = request.disks().get(0).sketch().map(DiskSketch::dataBytes).orElse(Long.MAX_VALUE);
-    long oldBytes = sketch(before).map(DiskSketch::dataBytes).orElse(0L);
+  /** Describes why a copy of this image cannot be the name's next version, if that is so. */
+  static Optional<String> otherContent(ImageVersions named, Image source) {
+    ClusterState state = named.state();
+    return before(named)
+        .flatMap(
+            before ->
+                otherContent(
+                    state,
+                    BootFacts.of(state, source).traits().content(),
+                    sketch(state, source),
+                    source.snapshots().size(),
+                    before));
+  }
+
+  /** Without {@code found}, as from a client of release 0.1.0, it compares only the sizes. */
+  private static Optional<String> otherContent(
+      ClusterState state,
+      Optional<DiskContent> found,
+      Optional<DiskSketch> sketch,
+      int disks,
+      Image before) {
+    DiskContent old = BootFacts.of(state, before).traits().content().orElse(DiskContent.UNKNOWN);
+    DiskContent content = found.orElse(old);
+    long bytes = sketch.map(DiskSketch::dataBytes).orElse(Long.MAX_VALUE);
+    long oldBytes = sketch(state, before).map(DiskSketch::dataBytes).orElse(0L);
     boolean isEmptied =
         old == DiskContent.SYSTEM
             ? bytes < Math.min(SMALLEST_SYSTEM_BYTES, oldBytes / SUSPICIOUS_SHRINK_FACTOR)
@@ -115,10 +139,10 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
       return Optional.of(
           "the disk %s, but %s %s".formatted(describe(content), before.version(), describe(old)));
     }
-    return old == DiskContent.SYSTEM && request.disks().size() < before.snapshots().size()
+    return old == DiskContent.SYSTEM && disks < before.snapshots().size()
         ? Optional.of(
             "%s has %d disks, but this build has only %d"
-                .formatted(before.version(), before.snapshots().size(), request.disks().size()))
+                .formatted(before.version(), before.snapshots().size(), disks))
         : Optional.empty();
   }
 
@@ -144,21 +168,21 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
    */
   public Optional<Integer> sharedPercent(Predicate<Image> isInScope) {
     return knownContent(request)
-        .flatMap(known -> before())
+        .flatMap(known -> before(named))
         .filter(image -> named.images(image.version()).anyMatch(isInScope))
-        .flatMap(this::sketch)
+        .flatMap(image -> sketch(named.state(), image))
         .flatMap(old -> request.disks().get(0).sketch().map(own -> (int) (100 * own.shareIn(old))));
   }
 
   /** Ignores a withdrawn version, because that may have been the mistaken build. */
-  private Optional<Image> before() {
+  private static Optional<Image> before(ImageVersions named) {
     return BootFacts.ofNewest(named)
         .map(BootFacts::version)
         .filter(id -> !Version.of(named.state(), id).has(Version.Status.WITHDRAWN))
         .flatMap(id -> named.images(id).filter(Image::isFinished).findFirst());
   }
 
-  private Optional<DiskSketch> sketch(Image image) {
-    return named.state().snapshot(image.snapshots().get(0)).flatMap(Snapshot::sketch);
+  private static Optional<DiskSketch> sketch(ClusterState state, Image image) {
+    return state.snapshot(image.snapshots().get(0)).flatMap(Snapshot::sketch);
   }
 }

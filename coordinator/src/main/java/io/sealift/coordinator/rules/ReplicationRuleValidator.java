@@ -156,12 +156,15 @@ public record ReplicationRuleValidator(
       if (!rule.covers(pilot) || rule.optional().contains(pilot)) {
         throw RefusedException.invalid(
             "pilots",
-            "the pilot %s must be a region of the rule, and not optional".formatted(pilot));
+            "the pilot %s must be a region of the rule, and not optional; or change the pilots too"
+                .formatted(pilot));
       }
     }
+    // A user who asks for manual releases does not expect an earlier time to stay in force.
+    boolean dropsOldTime = never || request.manual().isPresent();
     return Optional.of(
         new ReplicationRule.Pilots(
-            pilots, never ? Optional.empty() : after.or(rule::releaseAfterSeconds)));
+            pilots, dropsOldTime ? after : after.or(rule::releaseAfterSeconds)));
   }
 
   private List<RegionId> regions(String field, Optional<List<String>> names) {

@@ -243,4 +243,14 @@ class PilotTest {
         .allSatisfy(
             rule -> assertThat(web.refusal(rule.command())).contains("the pilot south-1 must be"));
   }
+
+  @Test
+  void askingForManualReleasesEndsTheAutomaticOnes() {
+    web.set(TestRule.to(SOUTH, WEST).manual());
+    passes(2);
+
+    web.pass(TIME.multipliedBy(2));
+
+    assertThat(southAndWest()).containsExactly(2, 1);
+  }
 }

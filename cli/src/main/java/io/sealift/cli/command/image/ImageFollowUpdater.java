@@ -74,10 +74,12 @@ record ImageFollowUpdater(
     } catch (IOException | CommandFailure e) {
       // Report the failure to the head office, unless the options differ from the installed
       // timer's, or this first run may just have a typo: a report would register the host there.
+      // A failure of a pilot version always counts, because it must hold the release.
       boolean hasTimer = SystemdFollowTimers.has(cache.entry());
       if (hasTimer
           ? SystemdFollowTimers.repeats(cache.entry())
           : last.isPresent()
+              || pass.hasTriedPilotVersion()
               || e instanceof InsufficientSpaceException
               || e instanceof UntrustedImageException) {
         var unused =

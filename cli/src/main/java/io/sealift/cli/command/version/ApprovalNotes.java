@@ -46,7 +46,14 @@ public final class ApprovalNotes {
   public static String nextStep(
       String reference, VersionJson version, CommandHintFormatter program, Instant now) {
     String pilots = version.pilots().isEmpty() ? "" : "; pilots: " + ShortList.of(version.pilots());
+    Optional<String> failure =
+        version.approval().stream()
+            .flatMap(approval -> approval.obstacles().stream())
+            .filter(VersionJson.ReleaseObstacle::failed)
+            .findFirst()
+            .map(any -> "; it fails at a pilot");
     return pilots
+        + failure.orElse("")
         + version
             .approval()
             .flatMap(VersionJson.Approval::releaseAt)
