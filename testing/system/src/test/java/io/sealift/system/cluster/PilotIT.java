@@ -69,12 +69,12 @@ class PilotIT {
     Path first = publish(1, PROMPT);
     cluster.run("image", "replicate", "web", "--to=south,west");
     eventually(() -> assertOffered(first, NORTH, SOUTH, WEST));
-    bootTest(100).succeeded();
     cluster.run("image", "replicate", "web", "--pilot=south", "--release-after=3s");
 
     Path bad = publish(2, "Kernel panic");
     assertOffered(bad, SOUTH);
-    // The boot test outlasts --release-after, so the host's silence must hold the version too.
+    // The boot test outlasts --release-after, so silence must hold the version too. It is this
+    // host's first pass, whose failure is reported only for a pilot version.
     assertFails(bootTest(8), "boot-test has failed with exit code 1");
     eventually(
         () ->
