@@ -16,9 +16,9 @@ import java.util.concurrent.FutureTask;
 
 /**
  * A machine on a simulated network: a thread in its own Linux network namespace. Threads and
- * processes inherit the namespace of the thread that starts them. Thus many agents can share one JVM
- * and its compiled code, while each has its own address. The namespace has no name, and disappears
- * with its last user. Needs root. Thread-safe.
+ * processes inherit the namespace of the thread that starts them. Thus many agents can share one
+ * JVM and its compiled code, while each has its own address. The namespace has no name, and
+ * disappears with its last user. Needs root. Thread-safe.
  */
 final class NetworkHost implements AutoCloseable {
 
