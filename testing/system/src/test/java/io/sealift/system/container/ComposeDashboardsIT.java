@@ -136,7 +136,8 @@ class ComposeDashboardsIT {
           .map(query -> query.replaceFirst(" > 0$", ""))
           // No alert fires, so this query must only be valid.
           .map(query -> query.contains("ALERTS") ? query + " or vector(0)" : query)
-          .map(query -> query.replace("$region", "south"))
+          // South already has the data, so only the copy to west lasts until the next scrape.
+          .map(query -> query.replace("$region", query.contains("(position") ? "west" : "south"))
           .forEach(queries::add);
     }
     return queries;
