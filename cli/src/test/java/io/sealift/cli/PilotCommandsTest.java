@@ -98,4 +98,11 @@ class PilotCommandsTest extends WithCoordinator {
     assertThat(run("image replicate web --release-after 4h").err())
         .contains("--release-after 4h: needs pilot regions");
   }
+
+  @Test
+  void aPilotsHostThatKeepsTheLatestVersionCountsForIt() {
+    report(1, Optional.of("the test has failed"));
+
+    assertThat(run("image list").out()).contains("web:1 is on 1 of 1 host");
+  }
 }

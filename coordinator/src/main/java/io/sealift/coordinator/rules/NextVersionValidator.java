@@ -71,7 +71,7 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
                                     .formatted(text, own)))
             .or(
                 () ->
-                    otherContent(
+                    contentConflict(
                             named.state(),
                             request.findings().flatMap(BootFindings::content),
                             request.disks().get(0).sketch(),
@@ -106,7 +106,7 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
     return before(named)
         .flatMap(
             before ->
-                otherContent(
+                contentConflict(
                     state,
                     BootFacts.of(state, source).traits().content(),
                     sketch(state, source),
@@ -115,7 +115,7 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
   }
 
   /** Without {@code found}, as from a client of release 0.1.0, it compares only the sizes. */
-  private static Optional<String> otherContent(
+  private static Optional<String> contentConflict(
       ClusterState state,
       Optional<DiskContent> found,
       Optional<DiskSketch> sketch,

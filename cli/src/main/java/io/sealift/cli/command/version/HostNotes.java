@@ -25,7 +25,15 @@ final class HostNotes {
     if (hosts.isEmpty()) {
       return;
     }
-    long current = hosts.stream().filter(host -> host.state().is(FollowerState.CURRENT)).count();
+    // A pilot's host is behind while it has only the latest version, but it still has that one.
+    long withLatest =
+        hosts.stream()
+            .filter(
+                host ->
+                    !host.state().is(FollowerState.UNKNOWN)
+                        && !host.state().is(FollowerState.SILENT))
+            .filter(host -> host.version().isPresent() && host.version().equals(named.latest()))
+            .count();
     long piloting =
         hosts.stream()
             .filter(
@@ -40,7 +48,7 @@ final class HostNotes {
             .formatted(
                 named.name(),
                 latest,
-                current - piloting,
+                withLatest,
                 Plurals.of(hosts.size(), "host"),
                 piloting == 0 ? "" : "; the pilot version is on " + piloting,
                 unknown == 0 ? "" : "; %d unknown".formatted(unknown)));

@@ -68,7 +68,8 @@ export function Hosts({ named, name, mayChange, onChanged }) {
       cell: (host) => html`<button type="button" class="link" aria-label=${t('hosts.forget.of', host)} onClick=${() => setLeaving(host)}>${t('hosts.forget')}</button>` },
   ].filter(Boolean);
   const piloting = hosts.filter((host) => isCurrent(host) && host.version > (named.latest || 0)).length;
-  const counts = { name: `${named.name}:${named.latest}`, n: hosts.filter(isCurrent).length - piloting, total: hosts.length };
+  const hasLatest = ({ state, version }) => version === named.latest && state !== 'SILENT' && state !== 'UNKNOWN';
+  const counts = { name: `${named.name}:${named.latest}`, n: hosts.filter(hasLatest).length, total: hosts.length };
   return html`<section class="section hosts"><h2>${t('hosts')}</h2>
     <p class="row"><span>${named.latest ? t('hosts.answer', counts) : t('versions.unreleased')}${piloting > 0 && ' ' + t('hosts.pilot', { n: piloting })}</span>
       ${others.length < hosts.length && html`<button type="button" class="link" aria-expanded=${showsAll} onClick=${() => setShowsAll(!showsAll)}>${t(showsAll ? 'hosts.fewer' : 'hosts.all')}</button>`}</p>
