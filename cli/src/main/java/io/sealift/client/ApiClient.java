@@ -16,6 +16,7 @@ import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.SignedRequest;
@@ -206,7 +207,7 @@ public final class ApiClient {
 
   private BufferedResponse repeat(ApiRoute<?, ?> route, Object request)
       throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.REQUEST, timeout);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, timeout);
     for (int attempt = 1; ; attempt++) {
       try {
         BufferedResponse answer = once(route, request, ANSWER_TIMEOUT);

@@ -6,6 +6,7 @@ import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
@@ -255,7 +256,7 @@ public final class ClusterFinder {
     TrialClusterStartupLock starting = TrialClusterStartupLock.starting(directory);
     if (starting.isSet()) {
       notes.accept("waiting for the cluster in %s to start".formatted(directory));
-      RetryLoop retries = new RetryLoop(Backoff.NEARBY, START_TIMEOUT);
+      RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, START_TIMEOUT);
       while (starting.isSet()) {
         if (retries.isOver()) {
           throw CommandFailure.failed(

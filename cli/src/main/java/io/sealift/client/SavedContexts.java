@@ -9,6 +9,7 @@ import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
@@ -301,7 +302,8 @@ public final class SavedContexts {
   }
 
   private static void acquire(FileChannel lock, Path target) throws CommandFailure {
-    RetryLoop retries = new RetryLoop(Backoff.NEARBY, Duration.ofSeconds(30));
+    RetryLoop retries =
+        new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, Duration.ofSeconds(30));
     try {
       while (lock.tryLock() == null) {
         if (retries.isOver()) {

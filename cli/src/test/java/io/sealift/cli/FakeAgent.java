@@ -33,7 +33,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TransferMode;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.cipher.TransferCipher;
 import io.sealift.security.signature.Hashes;
@@ -187,7 +187,7 @@ final class FakeAgent implements AutoCloseable {
   }
 
   private Optional<TransferTicket.OfUser> ticket(HttpExchange exchange) {
-    TicketVerifier verifier = new TicketVerifier(new MonotonicClock());
+    TicketVerifier verifier = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
     verifier.trust(coordinator.ticketKey(), Duration.ZERO);
     String text = exchange.getRequestHeaders().getFirst("Authorization");
     try {

@@ -62,6 +62,7 @@ import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
@@ -129,7 +130,9 @@ public final class Coordinator implements AutoCloseable {
     this.sealer = SecretSealer.open(files.secrets());
     this.administrator =
         new AdministratorAccountBootstrap(files.administrator(), ids, sealer, clock);
-    var trail = AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
+    var trail =
+        AuditTrail.open(
+            settings.audit(), coordinatorId, telemetry.registry(), SystemRuntime.INSTANCE);
     this.audits = opened(new CoordinatorAuditLogger(trail, KeyRegionLookup.of(view)));
     RegionRemovalMarkers removals = new RegionRemovalMarkers(files.removedRegions());
     this.policy =
@@ -159,7 +162,7 @@ public final class Coordinator implements AutoCloseable {
   private void open(Consumer<String> waits)
       throws IOException, InterruptedException, TimeoutException {
     KafkaSettings kafka = settings.kafka();
-    KafkaHealth health = new KafkaHealth(telemetry.registry());
+    KafkaHealth health = new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE);
     certificates.watchKafka(kafka, telemetry.registry());
     new KafkaStartupWait(kafka, waits).untilReachable();
     kafkaAccess.prepare(List.of());

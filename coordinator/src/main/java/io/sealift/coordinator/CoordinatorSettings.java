@@ -22,7 +22,7 @@ import io.sealift.runtime.config.ConfigReader;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.config.ExposedPortCheck;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.LogFormat;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.CertificateSettings;
@@ -266,7 +266,7 @@ public record CoordinatorSettings(
     CoordinatorDataDirectory files = new CoordinatorDataDirectory(dataDirectory);
     var source = new HeadOfficeBackupSource(files, new JournalTopicClient(kafka), machine);
     return new ClusterBackupService(
-        files, backupDirectory, source, view, clock, new MonotonicClock());
+        files, backupDirectory, source, view, clock, SystemRuntime.INSTANCE.monotonic());
   }
 
   /**

@@ -6,7 +6,8 @@ import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.progress.RepeatedHostReports;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.time.InstantSource;
 import java.util.Map;
@@ -16,13 +17,13 @@ final class PeriodicCommands {
   private PeriodicCommands() {}
 
   /** Starts to send the commands, until the caller closes the result. */
-  static BackgroundScheduler start(
+  static Worker start(
       ClusterStateReplica view,
       CommandSender sender,
       AccessKeyUseTracker keys,
       RepeatedHostReports hosts,
       InstantSource clock) {
-    BackgroundScheduler timer = new BackgroundScheduler("periodic-commands");
+    Worker timer = SystemRuntime.INSTANCE.worker("periodic-commands");
     timer.repeat(
         AccessKeyUseTracker.INTERVAL, AccessKeyUseTracker.INTERVAL, () -> keys.flush(view, sender));
     timer.repeat(

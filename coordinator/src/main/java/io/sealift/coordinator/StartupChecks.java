@@ -14,6 +14,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -72,13 +73,16 @@ record StartupChecks(
     // Wait briefly until the journal has all configured regions. The wait is limited, because a
     // newly configured region is added only when the engine gets a new owner.
     var retries =
-        new RetryLoop(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
+        new RetryLoop(
+            SystemRuntime.INSTANCE,
+            Backoff.NEARBY,
+            CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
       retries.pause();
     }
     // If the journal has lost records, wait until the engine has suspended the access keys. A lost
     // record may have disabled one.
-    var claim = new RetryLoop(Backoff.NEARBY, ACCOUNT_TIMEOUT);
+    var claim = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, ACCOUNT_TIMEOUT);
     while (lacksMarkedPosition() && engine.failure().isEmpty() && !claim.isOver()) {
       claim.pause();
     }

@@ -17,13 +17,14 @@ import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.runtime.file.DataFormat;
-import io.sealift.runtime.schedule.BackgroundScheduler;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -52,8 +53,8 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   private final AgentHealthChecks checks;
   private final DiagnosticStateStore notebook;
   private final DiagnosisSender sender;
-  private final BackgroundScheduler steps = new BackgroundScheduler("diagnosis");
-  private final BackgroundScheduler saves = new BackgroundScheduler("notes");
+  private final Worker steps = SystemRuntime.INSTANCE.worker("diagnosis");
+  private final Worker saves = SystemRuntime.INSTANCE.worker("notes");
   private volatile Optional<AgentComponents> opened = Optional.empty();
   private volatile Optional<String> failure = Optional.empty();
 
@@ -74,7 +75,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   }
 
   void start() {
-    MonotonicClock steady = new MonotonicClock();
+    InstantSource steady = SystemRuntime.INSTANCE.monotonic();
     Instant late = steady.instant().plus(START);
     steps.repeat(
         STEP,

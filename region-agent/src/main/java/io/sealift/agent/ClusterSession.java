@@ -32,9 +32,10 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.tls.ReloadingCertificate;
 import java.time.Clock;
@@ -73,10 +74,10 @@ final class ClusterSession {
   private final LinkProbeScheduler probes;
   private final SiteBackupService backups;
   private final Optional<CertificateRenewal> renewal;
-  private final BackgroundScheduler joining = new BackgroundScheduler("join");
-  private final BackgroundScheduler checks = new BackgroundScheduler("membership");
-  private final BackgroundScheduler address = new BackgroundScheduler("own-address");
-  private final BackgroundScheduler damage = new BackgroundScheduler("damage-reports");
+  private final Worker joining = SystemRuntime.INSTANCE.worker("join");
+  private final Worker checks = SystemRuntime.INSTANCE.worker("membership");
+  private final Worker address = SystemRuntime.INSTANCE.worker("own-address");
+  private final Worker damage = SystemRuntime.INSTANCE.worker("damage-reports");
   private @Nullable TopicMonitor watch;
   private boolean hasLeft;
   private volatile boolean hasReachedKafka;
@@ -213,7 +214,8 @@ final class ClusterSession {
     checks.repeat(CHECK, CHECK, this::checkMembership);
     tasks.start();
     services.startHousekeeping(this::storeLost);
-    for (RetryLoop retries = new RetryLoop(Backoff.NEARBY); site.hosts().awaitsCoordinator(); ) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY);
+        site.hosts().awaitsCoordinator(); ) {
       retries.pause();
     }
     LOGGER
@@ -290,7 +292,8 @@ final class ClusterSession {
     if (membership.isRemoved()) {
       reportRemoval();
     }
-    for (RetryLoop retries = new RetryLoop(Backoff.REQUEST); membership.isRemoved(); ) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST);
+        membership.isRemoved(); ) {
       retries.pause();
     }
   }
@@ -302,7 +305,7 @@ final class ClusterSession {
   private void awaitRingDirective() throws InterruptedException {
     KeyDirectiveTracker keys = site.knownKeys();
     keys.ringNeedsUpgrade().ifPresent(status::waiting);
-    for (RetryLoop retries = new RetryLoop(Backoff.REQUEST);
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST);
         keys.ringNeedsUpgrade().isPresent(); ) {
       retries.pause();
     }

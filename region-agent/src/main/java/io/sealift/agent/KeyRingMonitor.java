@@ -11,9 +11,10 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.KeyRingDifferences;
 import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -50,7 +51,7 @@ final class KeyRingMonitor implements AutoCloseable {
   private final KeyDirectiveTracker known;
   private final Consumer<KeyRingChecked> reporter;
   private final BooleanSupplier storeIsEmpty;
-  private final BackgroundScheduler timer = new BackgroundScheduler("key-ring");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("key-ring");
   private Optional<String> logged = Optional.empty();
   private @Nullable KeyRingChecked reported;
   private long checks;
@@ -93,7 +94,9 @@ final class KeyRingMonitor implements AutoCloseable {
   }
 
   private KeyRingChecked checkWithRetries() throws InterruptedException {
-    for (RetryLoop retries = new RetryLoop(Backoff.KEY_SERVICE); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.KEY_SERVICE);
+        ;
+        retries.pause()) {
       try {
         KeyRingChecked report = check(true);
         note(Optional.empty());

@@ -1,6 +1,7 @@
 package io.sealift.agent;
 
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +11,13 @@ import java.util.List;
  * does not block the others. Thread-safe.
  */
 final class MaintenanceScheduler implements AutoCloseable {
-  private final List<BackgroundScheduler> schedules = new ArrayList<>();
+  private final List<Worker> schedules = new ArrayList<>();
   private boolean closed;
 
   /** Repeats the work on a new thread with this name. Does nothing after {@link #close}. */
-  synchronized void repeat(String name, Duration period, BackgroundScheduler.Work work) {
+  synchronized void repeat(String name, Duration period, Worker.Work work) {
     if (!closed) {
-      BackgroundScheduler schedule = new BackgroundScheduler(name);
+      Worker schedule = SystemRuntime.INSTANCE.worker(name);
       schedules.add(schedule);
       schedule.repeat(period, period, work);
     }
@@ -25,6 +26,6 @@ final class MaintenanceScheduler implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    schedules.forEach(BackgroundScheduler::close);
+    schedules.forEach(Worker::close);
   }
 }

@@ -16,12 +16,11 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.AgentIdLock;
 import io.sealift.blocks.transfer.NativeLibraries;
 import io.sealift.model.QualifiedAgentId;
-import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
@@ -52,7 +51,7 @@ public final class RegionAgent implements AutoCloseable {
   private static final Duration OFFLINE_STOP = Duration.ofSeconds(3);
 
   private final CoordinatorTimeEstimator time =
-      new CoordinatorTimeEstimator(Clock.systemUTC(), new MonotonicClock());
+      new CoordinatorTimeEstimator(Clock.systemUTC(), SystemRuntime.INSTANCE.monotonic());
   private final Duration stopGrace;
   private final AgentLifecycleStatus status;
   private final AuditTrail audit;
@@ -101,7 +100,7 @@ public final class RegionAgent implements AutoCloseable {
                 settings.keys(),
                 entry.location()::sharedFiles,
                 telemetry.registry(),
-                new MonotonicClock()),
+                SystemRuntime.INSTANCE.monotonic()),
             knownKeys,
             time::latest,
             time::lowerBound,
@@ -109,7 +108,8 @@ public final class RegionAgent implements AutoCloseable {
     this.keyRingWatch =
         new KeyRingMonitor(settings, keyRing, knownKeys, reporter::sendBestEffort, entry::isEmpty);
 
-    HostAuthorizer access = new HostAuthorizer(settings.region(), time, new MonotonicClock());
+    HostAuthorizer access =
+        new HostAuthorizer(settings.region(), time, SystemRuntime.INSTANCE.monotonic());
     access.cutOffWhen(status.health()::isUnreachable);
     Reporter ofWork = reports.apply(new RebuildEvidenceReporter(reporter, access));
     this.services = servicesOrClose(settings, telemetry, ofWork, access);
@@ -200,7 +200,8 @@ public final class RegionAgent implements AutoCloseable {
       RegionAgentSettings settings, RoleMetricsRegistry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
     var status =
-        new AgentLifecycleStatus(new KafkaHealth(telemetry.registry()), line -> {}, line -> {});
+        new AgentLifecycleStatus(
+            new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE), line -> {}, line -> {});
     return start(
         settings,
         telemetry,
@@ -225,8 +226,7 @@ public final class RegionAgent implements AutoCloseable {
             settings.audit(),
             settings.agentId().value(),
             telemetry.registry(),
-            new RandomIdSource(),
-            Clock.systemUTC());
+            SystemRuntime.INSTANCE);
     doctor.start();
     Runnable cleanUp =
         () -> {
@@ -262,7 +262,9 @@ public final class RegionAgent implements AutoCloseable {
       Consumer<String> waits,
       Consumer<String> serves)
       throws StoreException, KmsException, IOException {
-    var status = new AgentLifecycleStatus(new KafkaHealth(telemetry.registry()), waits, serves);
+    var status =
+        new AgentLifecycleStatus(
+            new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE), waits, serves);
     status.waiting("opening the store and the key ring");
     var started = CompletableFuture.anyOf(status.joined(), status.servesAlone());
     var doctor = new AgentDiagnostics(settings, status);

@@ -18,6 +18,7 @@ import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -74,7 +75,7 @@ final class StoreRegistration implements AutoCloseable {
   }
 
   private OpenedStore openWithRetries() throws StoreException {
-    RetryLoop retries = new RetryLoop(Backoff.CONNECTION);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
         return OpenedStore.at(location, settings);
@@ -139,7 +140,9 @@ final class StoreRegistration implements AutoCloseable {
     }
     // Retry until the store's marker file records the cluster's id, because no task may start
     // before that. The agent serves its hosts meanwhile.
-    for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+        ;
+        retries.pause()) {
       try {
         marker.recordCluster(admission.identity());
         return;

@@ -17,7 +17,7 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TlsCertificate;
@@ -49,7 +49,7 @@ class GrantCertificateTest {
 
   @TempDir Path directory;
   private final AgentSigner signer =
-      new AgentSigner(CALLER, new TicketVerifier(new MonotonicClock()));
+      new AgentSigner(CALLER, new TicketVerifier(SystemRuntime.INSTANCE.monotonic()));
   private final TlsCertificate registered = ClientCertificates.create(CALLER, Clock.systemUTC());
   private FakeCoordinator cluster;
   private String ticket = "";

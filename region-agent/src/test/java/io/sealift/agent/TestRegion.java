@@ -25,7 +25,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
@@ -93,8 +93,8 @@ final class TestRegion implements AutoCloseable {
     this.access =
         new HostAuthorizer(
             region,
-            new CoordinatorTimeEstimator(Clock.systemUTC(), new MonotonicClock()),
-            new MonotonicClock());
+            new CoordinatorTimeEstimator(Clock.systemUTC(), SystemRuntime.INSTANCE.monotonic()),
+            SystemRuntime.INSTANCE.monotonic());
     var parts =
         new AgentServices.Dependencies(
             kms, reporter, new HostApiHandler(access, kms, audit, telemetry.registry()));

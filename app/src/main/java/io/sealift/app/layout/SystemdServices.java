@@ -11,6 +11,7 @@ import io.sealift.runtime.privilege.ServiceUser;
 import io.sealift.runtime.privilege.Subprocesses;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ public record SystemdServices(MachineLayout layout) {
   public void run(String verb, SettingsFile settings, Readiness readiness)
       throws IOException, InterruptedException, CommandFailure {
     String service = enable(settings);
-    RetryLoop retries = new RetryLoop(Backoff.REQUEST, TIMEOUT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, TIMEOUT);
     // The exit code is ignored, because systemctl also fails when it merely times out.
     boolean unused = systemctl(verb, service);
     while (true) {

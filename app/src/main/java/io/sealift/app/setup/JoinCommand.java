@@ -26,6 +26,7 @@ import io.sealift.protocol.api.SiteApi.JoinStatusJson;
 import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.authority.JoinToken;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.signature.AccessKey;
@@ -381,7 +382,7 @@ public final class JoinCommand extends Subcommand {
 
   private List<LinkJson> printLinks(JoinClient client, String region)
       throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.REQUEST, LINK_TIMEOUT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, LINK_TIMEOUT);
     List<LinkJson> links = client.status().links();
     while (links.stream().anyMatch(link -> link.state().is(LinkJson.LinkState.UNKNOWN))
         && !retries.isOver()) {

@@ -17,6 +17,7 @@ import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.authority.JoinToken;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Hashes;
@@ -149,7 +150,7 @@ record SiteLoginStore(
             new ApiClient(settings, Duration.ZERO).withProxyOf(environment),
             environment,
             UserMessages.to(line -> {}));
-    RetryLoop retries = new RetryLoop(Backoff.REQUEST, SITE_TIMEOUT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, SITE_TIMEOUT);
     while (true) {
       try {
         String unused = sites.askOnlySite(region, SiteClient::check);

@@ -5,6 +5,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,7 @@ final class DeferredRegionStarter implements AutoCloseable {
   @SuppressWarnings("checkstyle:IllegalCatch") // No caller could report a failed start.
   private void startLater(RegionStart start, Optional<String> firstProblem) {
     try {
-      RetryLoop retries = new RetryLoop(Backoff.KEY_SERVICE);
+      RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.KEY_SERVICE);
       for (Optional<String> problem = firstProblem;
           problem.isPresent() && !threads.isShutdown(); ) {
         retries.pause();

@@ -27,6 +27,7 @@ import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
@@ -157,7 +158,7 @@ public final class TrialCluster implements AutoCloseable {
    * @throws CommandFailure with {@code FAILED} if agents are still missing after a minute
    */
   public void awaitAgents() throws IOException, InterruptedException, CommandFailure {
-    for (RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
         !retries.isOver();
         retries.pause()) {
       Set<RegionId> missing = new HashSet<>(settings.regions());

@@ -15,7 +15,7 @@ import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.protocol.message.TextSanitizer;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ public abstract class InterruptibleCommand extends Subcommand {
     display =
         isTerminal(environment()) && !"dumb".equals(environment().get("TERM"))
             ? new BarProgressDisplay(err())
-            : new LineProgressDisplay(err(), new MonotonicClock());
+            : new LineProgressDisplay(err(), SystemRuntime.INSTANCE.monotonic());
     return display;
   }
 

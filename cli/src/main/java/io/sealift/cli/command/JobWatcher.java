@@ -27,6 +27,7 @@ import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -126,7 +127,7 @@ public final class JobWatcher {
 
   /** Returns the job once its first target is not waiting any more, or the job has ended. */
   public JobJson awaitStart() throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.POLL);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
     while (true) {
       JobJson job = client.call(JobApi.GET_JOB.of(jobId));
       TargetJson target = job.targets().get(0);

@@ -9,6 +9,7 @@ import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -45,7 +46,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
    */
   public OperationJson awaitOrLeave(OperationAccepted accepted)
       throws IOException, InterruptedException, CommandFailure {
-    RetryLoop retries = new RetryLoop(Backoff.POLL, SHORT_WAIT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, SHORT_WAIT);
     OperationJson operation = current(accepted);
     while (operation.state().is(OperationState.RUNNING)
         && !(retries.isOver() && operation.waitingReason().isPresent())) {
@@ -87,7 +88,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   /** Returns the operation once it has ended. While the operation is blocked, prints why. */
   public OperationJson awaitEnd(OperationAccepted accepted)
       throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.POLL);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
     Set<String> reasons = new HashSet<>();
     while (true) {
       OperationJson operation = current(accepted);

@@ -10,6 +10,7 @@ import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,9 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
             .map(VersionCopy::region)
             .filter(region -> version.pilots().isEmpty() || version.pilots().contains(region))
             .toList();
-    for (RetryLoop retries = new RetryLoop(Backoff.POLL, CATCH_UP_TIMEOUT); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, CATCH_UP_TIMEOUT);
+        ;
+        retries.pause()) {
       Optional<List<SiteJson>> all = applied();
       if (all.isEmpty()) {
         return Map.of("sitesUnknown", true);

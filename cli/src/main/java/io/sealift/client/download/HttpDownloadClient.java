@@ -9,6 +9,7 @@ import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.tls.SystemTrustStore;
 import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.ByteArrayOutputStream;
@@ -124,7 +125,7 @@ public final class HttpDownloadClient {
    */
   <T> T repeat(DownloadUrl address, LongSupplier progress, Attempt<T> attempt)
       throws InterruptedException, CommandFailure {
-    RetryLoop retries = new RetryLoop(Backoff.CONNECTION, timeout);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, timeout);
     long most = progress.getAsLong();
     while (true) {
       try {
@@ -132,7 +133,7 @@ public final class HttpDownloadClient {
       } catch (IOException e) {
         if (progress.getAsLong() > most) {
           most = progress.getAsLong();
-          retries = new RetryLoop(Backoff.CONNECTION, timeout);
+          retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, timeout);
         }
         if (retries.isOver()) {
           throw failure(ExitCode.FAILED, address, reason(e));

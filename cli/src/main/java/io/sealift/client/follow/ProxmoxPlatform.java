@@ -4,6 +4,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -221,7 +222,7 @@ record ProxmoxPlatform(
       notes.accept(
           "waiting until node %s has added %s to the shared storage"
               .formatted(rival.node(), mark.source()));
-      RetryLoop pauses = new RetryLoop(Backoff.CONNECTION);
+      RetryLoop pauses = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
       while (isBeingMade(rival.id())) {
         pauses.pause();
       }

@@ -1,7 +1,8 @@
 package io.sealift.client.nbd;
 
-import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.ServerSocketChannel;
@@ -36,7 +37,7 @@ public final class NbdServer implements AutoCloseable {
   private final NbdExports exports;
   private final ReplyBufferPool buffers = new ReplyBufferPool();
   private final Set<NbdConnection> connections = new LinkedHashSet<>();
-  private final BackgroundScheduler acceptor = new BackgroundScheduler("nbd-accept");
+  private final Worker acceptor = SystemRuntime.INSTANCE.worker("nbd-accept");
 
   /**
    * An unbounded pool: the limits on connections and buffers bound its threads. Idle threads exit,

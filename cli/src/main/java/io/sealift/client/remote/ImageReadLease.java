@@ -12,6 +12,7 @@ import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -74,7 +75,8 @@ final class ImageReadLease {
     asking.lockInterruptibly();
     try {
       if (validUntilNanos - System.nanoTime() <= 0) {
-        for (RetryLoop retries = new RetryLoop(Backoff.REQUEST); !isDecided(); ) {
+        for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST);
+            !isDecided(); ) {
           retries.pause();
         }
       }

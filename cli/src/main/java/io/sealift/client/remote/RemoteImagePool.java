@@ -15,9 +15,10 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.view.SiteImage;
-import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ public final class RemoteImagePool implements AutoCloseable {
   private final Map<ImageId, OpenImage> opened = new HashMap<>();
 
   private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
-  private final BackgroundScheduler sweep = new BackgroundScheduler("idle-images");
+  private final Worker sweep = SystemRuntime.INSTANCE.worker("idle-images");
 
   /**
    * Creates a pool that opens images on demand.
@@ -234,7 +235,9 @@ public final class RemoteImagePool implements AutoCloseable {
       SiteRequestRouter.HeadOfficeCall<A, IOException> atOffice)
       throws FailureException {
     try {
-      for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
+      for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+          ;
+          retries.pause()) {
         try {
           return Optional.of(sites.ask(Optional.of(region), atSite, atOffice));
         } catch (IOException e) {

@@ -10,6 +10,7 @@ import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,7 +113,7 @@ public final class ImageUpload {
   private void awaitConfirmation(AgentTransferPermit.Source offers)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    RetryLoop retries = new RetryLoop(Backoff.POLL);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
     while (!missing(offers.fetch()).isEmpty()) {
       if (System.nanoTime() > deadline) {
         throw new IOException("the agent has not confirmed the last segments to the coordinator");

@@ -6,6 +6,7 @@ import io.sealift.model.FailureException;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -171,7 +172,7 @@ final class SegmentTransferRunner {
 
   private boolean moveWithRetries(SegmentRef piece, TransferAction mover)
       throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.CONNECTION);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
     int attempt = 0;
     int hopeless = 0;
     long successBefore = lastSuccess.get();

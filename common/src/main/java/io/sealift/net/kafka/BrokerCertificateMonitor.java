@@ -2,7 +2,8 @@ package io.sealift.net.kafka;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
@@ -40,7 +41,7 @@ public final class BrokerCertificateMonitor implements AutoCloseable {
   private final InstantSource clock;
   // The last certificate of each broker. It is kept while the broker does not respond.
   private final Map<String, X509Certificate> shown = new ConcurrentHashMap<>();
-  private final BackgroundScheduler repeating = new BackgroundScheduler("broker-certificates");
+  private final Worker repeating = SystemRuntime.INSTANCE.worker("broker-certificates");
 
   private BrokerCertificateMonitor(
       KafkaSettings settings, MeterRegistry meters, InstantSource clock) {

@@ -2,7 +2,8 @@ package io.sealift.net.kafka;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.Collection;
@@ -30,7 +31,7 @@ public final class BrokerDiskMonitor implements AutoCloseable {
 
   private final ClockStepSafeKafkaClient<Admin> admin;
   private final long reserveBytes;
-  private final BackgroundScheduler repeating = new BackgroundScheduler("broker-disks");
+  private final Worker repeating = SystemRuntime.INSTANCE.worker("broker-disks");
   private volatile Map<Integer, Long> freeBytes = Map.of();
 
   private BrokerDiskMonitor(KafkaSettings settings, long reserveBytes) {

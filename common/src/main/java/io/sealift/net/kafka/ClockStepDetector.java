@@ -1,6 +1,6 @@
 package io.sealift.net.kafka;
 
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Set;
@@ -41,7 +41,7 @@ final class ClockStepDetector {
 
   private static ClockStepDetector watched() {
     ClockStepDetector clock = new ClockStepDetector(InstantSource.system());
-    new BackgroundScheduler("wall-clock").repeat(Duration.ZERO, LOOK, clock::check);
+    SystemRuntime.INSTANCE.worker("wall-clock").repeat(Duration.ZERO, LOOK, clock::check);
     return clock;
   }
 

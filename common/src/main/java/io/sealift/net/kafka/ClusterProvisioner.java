@@ -3,6 +3,7 @@ package io.sealift.net.kafka;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -316,7 +317,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   // change before that.
   private static void awaitBrokers(String change, Condition known)
       throws InterruptedException, IOException {
-    RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
     while (!known.isTrue()) {
       if (retries.isOver()) {
         throw new IOException(

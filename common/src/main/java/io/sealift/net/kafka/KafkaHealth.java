@@ -2,6 +2,7 @@ package io.sealift.net.kafka;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.net.dial.NetworkPathFault;
+import io.sealift.runtime.schedule.Time;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.Map;
@@ -21,12 +22,14 @@ public final class KafkaHealth {
   private static final String KAFKA = "Kafka";
   private final Map<String, Problem> problems = new TreeMap<>();
 
+  private final Time time;
   private Optional<NetworkPathFault> path = Optional.empty();
 
   private record Problem(String reason, long reportedAt, boolean lasts) {}
 
   /** Creates the tracker, and registers a gauge for the number of current Kafka problems. */
-  public KafkaHealth(MeterRegistry meters) {
+  public KafkaHealth(MeterRegistry meters, Time time) {
+    this.time = time;
     meters.gauge(MetricNames.KAFKA_PROBLEMS, this, KafkaHealth::count);
   }
 
@@ -37,7 +40,7 @@ public final class KafkaHealth {
    * @param reason why the attempt failed; logged only when the component starts to fail
    */
   public void report(String part, String reason) {
-    report(part, new Problem(reason, System.nanoTime(), false));
+    report(part, new Problem(reason, time.nanoTime(), false));
   }
 
   /**
@@ -45,7 +48,7 @@ public final class KafkaHealth {
    * components that may not retry for a long time.
    */
   public void reportLasting(String part, String reason) {
-    report(part, new Problem(reason, System.nanoTime(), true));
+    report(part, new Problem(reason, time.nanoTime(), true));
   }
 
   private synchronized void report(String part, Problem problem) {
@@ -98,7 +101,7 @@ public final class KafkaHealth {
   }
 
   private void forgetOld() {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     problems
         .values()
         .removeIf(problem -> !problem.lasts() && now - problem.reportedAt() > MEMORY_NANOS);

@@ -2,6 +2,7 @@ package io.sealift.net.kafka;
 
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,8 +44,8 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
    * @throws KafkaException if waiting does not help, for example for a wrong setting
    */
   public void until(Request request) throws InterruptedException {
-    RetryLoop outage = new RetryLoop(Backoff.CONNECTION);
-    RetryLoop refusal = new RetryLoop(Backoff.REFUSAL);
+    RetryLoop outage = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+    RetryLoop refusal = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REFUSAL);
     for (String logged = ""; ; ) {
       String reason;
       RetryLoop retries = outage;

@@ -1,7 +1,8 @@
 package io.sealift.net.kafka;
 
 import io.sealift.model.RegionId;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,10 +55,10 @@ public final class TopicMonitor implements AutoCloseable {
   private final Map<String, Uuid> ids = new HashMap<>();
   private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
   private final ClockStepSafeKafkaClient<Admin> admin;
-  private final BackgroundScheduler repeating = new BackgroundScheduler("topic-monitor");
+  private final Worker repeating = SystemRuntime.INSTANCE.worker("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
   private int skipped;
-  private final BackgroundScheduler pathChecks = new BackgroundScheduler("kafka-path");
+  private final Worker pathChecks = SystemRuntime.INSTANCE.worker("kafka-path");
   private int skippedPaths;
 
   private TopicMonitor(

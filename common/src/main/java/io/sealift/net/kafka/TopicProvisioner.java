@@ -3,6 +3,7 @@ package io.sealift.net.kafka;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -162,7 +163,7 @@ public final class TopicProvisioner {
   // Retries the request, because a broker may not know a topic yet that another broker has just
   // created.
   private static <T> T settled(Supplier<KafkaFuture<T>> request) throws InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
     while (true) {
       try {
         return AdminFutures.await(request.get());

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -44,7 +45,7 @@ import org.slf4j.event.Level;
  * <p>The consumer and the positions belong to the reader's thread. Other threads only wait for the
  * reader, and read the failure.
  */
-public final class TopicReader implements AutoCloseable {
+public final class TopicReader implements TopicSubscription {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicReader.class);
   private static final Duration POLL = Duration.ofMillis(100);
   // A long poll timeout saves CPU and adds no delay: new records and close() end a poll at once.
@@ -135,12 +136,7 @@ public final class TopicReader implements AutoCloseable {
     return reader;
   }
 
-  /**
-   * Waits until all records that were in the topics when the reader started have been handled.
-   *
-   * @throws TimeoutException if the reader handles no record in one period of {@code timeout}
-   * @throws IllegalStateException if the reader stops earlier
-   */
+  @Override
   public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
     while (true) {
       long before = progressedAtNanos;
@@ -162,11 +158,7 @@ public final class TopicReader implements AutoCloseable {
         "cannot wait for %s: the reader has stopped".formatted(names()), failure);
   }
 
-  /**
-   * Must be called when a topic was deleted and created again. The reader then continues at the
-   * topic's start, even if the new topic has records at the old position. Topics of other readers
-   * are ignored.
-   */
+  @Override
   public void recreated(String topic) {
     if (topics.get().contains(topic)) {
       recreated.add(topic);
@@ -174,15 +166,11 @@ public final class TopicReader implements AutoCloseable {
     }
   }
 
-  /** The exception from the handler that stopped the reader, if any. */
+  @Override
   public Optional<RuntimeException> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /**
-   * Stops the reader, and returns when the current record is handled. Must not be called by the
-   * handler.
-   */
   @Override
   public void close() {
     closing.countDown();
@@ -223,7 +211,7 @@ public final class TopicReader implements AutoCloseable {
         failures = before.equals(positions) ? failures + 1 : 1;
         Backoff backoff =
             e instanceof AuthorizationException ? Backoff.REFUSAL : Backoff.CONNECTION;
-        long backoffMillis = backoff.after(failures).toMillis();
+        long backoffMillis = backoff.withJitter(failures, ThreadLocalRandom.current()).toMillis();
         LOGGER
             .atLevel(failures <= LOGGED_FAILURES ? Level.WARN : Level.DEBUG)
             .addKeyValue("topics", names())

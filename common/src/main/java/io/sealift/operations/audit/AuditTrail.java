@@ -8,7 +8,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.model.IdSource;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.RoleRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,7 @@ public final class AuditTrail implements AutoCloseable {
   private final IdSource ids;
   private final InstantSource clock;
   private final AuditRateLimiter budget = new AuditRateLimiter();
-  private final BackgroundScheduler timer = new BackgroundScheduler("audit");
+  private Optional<Worker> timer = Optional.empty();
 
   /**
    * Creates an audit log on these destinations. Unlike {@link #open}, starts no timer for
@@ -93,14 +95,13 @@ public final class AuditTrail implements AutoCloseable {
    *     disk
    */
   public static AuditTrail open(
-      AuditSettings settings,
-      String recordedBy,
-      MeterRegistry meters,
-      IdSource ids,
-      InstantSource clock)
+      AuditSettings settings, String recordedBy, MeterRegistry meters, RoleRuntime runtime)
       throws IOException {
-    AuditTrail trail = new AuditTrail(destinations(settings), recordedBy, meters, ids, clock);
-    trail.timer.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), trail::sumUp);
+    AuditTrail trail =
+        new AuditTrail(destinations(settings), recordedBy, meters, runtime.ids(), runtime);
+    Worker timer = runtime.worker("audit");
+    trail.timer = Optional.of(timer);
+    timer.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), trail::sumUp);
     return trail;
   }
 
@@ -185,7 +186,7 @@ public final class AuditTrail implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.close();
+    timer.ifPresent(Worker::close);
     sumUp();
     destinations.accepted().close();
     destinations.refused().close();

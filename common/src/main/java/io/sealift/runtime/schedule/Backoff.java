@@ -1,6 +1,7 @@
 package io.sealift.runtime.schedule;
 
 import java.time.Duration;
+import java.util.random.RandomGenerator;
 
 /**
  * The exponential backoff policy for each kind of retry. The pause doubles after each try, up to a
@@ -77,6 +78,14 @@ public enum Backoff {
   public Duration after(int tries) {
     Duration pause = first.multipliedBy(1L << Math.min(Math.max(tries, 1) - 1, Short.SIZE));
     return pause.compareTo(longest) < 0 ? pause : longest;
+  }
+
+  /**
+   * Returns 0.5 to 1.5 times the pause, so that sites that failed together do not retry together.
+   */
+  public Duration withJitter(int tries, RandomGenerator random) {
+    long nanos = after(tries).toNanos();
+    return Duration.ofNanos(nanos / 2 + random.nextLong(nanos));
   }
 
   public Duration longest() {

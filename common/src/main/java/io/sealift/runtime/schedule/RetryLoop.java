@@ -1,33 +1,38 @@
 package io.sealift.runtime.schedule;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /** The pauses and the deadline of one retry loop. Confined to one thread. */
 public final class RetryLoop {
+  private final RoleRuntime runtime;
   private final Backoff backoff;
   private final long timeoutNanos;
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   private int tries = 1;
+  private Duration nextPause;
 
   /** Starts a retry loop without a deadline. */
-  public RetryLoop(Backoff backoff) {
-    this(backoff, Duration.ofNanos(Long.MAX_VALUE));
+  public RetryLoop(RoleRuntime runtime, Backoff backoff) {
+    this(runtime, backoff, Duration.ofNanos(Long.MAX_VALUE));
   }
 
   /** Starts a retry loop with a timeout that counts from now. */
-  public RetryLoop(Backoff backoff, Duration timeout) {
+  public RetryLoop(RoleRuntime runtime, Backoff backoff, Duration timeout) {
+    this.runtime = runtime;
+    this.startNanos = runtime.nanoTime();
+    this.nextPause = backoff.withJitter(tries, runtime.random());
     this.backoff = backoff;
     this.timeoutNanos = timeout.toNanos();
   }
 
   /** Whether the next pause would end after the deadline. */
   public boolean isOver() {
-    return System.nanoTime() - startNanos + backoff.after(tries).toNanos() > timeoutNanos;
+    return runtime.nanoTime() - startNanos + nextPause.toNanos() > timeoutNanos;
   }
 
   /** Waits before the next try. Ignores the deadline. */
   public void pause() throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(backoff.after(tries++).toNanos());
+    runtime.sleep(nextPause);
+    nextPause = backoff.withJitter(++tries, runtime.random());
   }
 }

@@ -1,4 +1,6 @@
-/** Repeats work: in the background, or after a pause if it has failed. */
+/**
+ * The time and the threads of a role, which a simulation can replace, and the pauses of retries.
+ */
 @NullMarked
 package io.sealift.runtime.schedule;
 

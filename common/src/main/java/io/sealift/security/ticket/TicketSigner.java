@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.time.Instant;
@@ -43,7 +43,7 @@ public final class TicketSigner {
    * @param coordinatorId the coordinator that signs; this key pair replaces its previous one
    */
   public TicketSigner(String coordinatorId) {
-    this(coordinatorId, new MonotonicClock());
+    this(coordinatorId, SystemRuntime.INSTANCE.monotonic());
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sealift.security.tls;
 
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,7 @@ public final class CertificateMonitor implements AutoCloseable {
   private final CertificateFiles files;
   private final InstantSource clock;
   private final Consumer<TlsCertificate> onReplaced;
-  private final BackgroundScheduler repeating = new BackgroundScheduler("certificate-monitor");
+  private final Worker repeating = SystemRuntime.INSTANCE.worker("certificate-monitor");
   private volatile TlsCertificate current;
   private volatile String problem = "";
 

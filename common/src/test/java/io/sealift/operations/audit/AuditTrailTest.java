@@ -12,6 +12,7 @@ import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditReader.Question;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.config.ByteSize;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,8 +126,7 @@ class AuditTrailTest {
                 Optional.of(file), AuditSettings.IN_LOG.size(), AuditSettings.IN_LOG.kept()),
             "agent-1",
             meters,
-            () -> "id",
-            () -> NOW)) {
+            SystemRuntime.INSTANCE)) {
       trail.record(entry("m-1"));
     }
 
@@ -158,8 +158,7 @@ class AuditTrailTest {
     List<String> many = IntStream.range(0, 50).mapToObj(i -> "m-" + i).toList();
     AtomicInteger id = new AtomicInteger();
     try (AuditTrail trail =
-        AuditTrail.open(
-            small, "coordinator-1", meters, () -> "r-" + id.incrementAndGet(), () -> NOW)) {
+        AuditTrail.open(small, "coordinator-1", meters, SystemRuntime.INSTANCE)) {
       trail.record(entry(List.of("stolen"), Outcome.ACCEPTED));
       trail.record(entry(List.of("tried"), Outcome.DENIED));
       for (int i = 0; i < 5_000; i++) {
@@ -183,7 +182,7 @@ class AuditTrailTest {
     Path file = Files.writeString(directory.resolve("plain"), "").resolve("audit.jsonl");
     AuditSettings settings = new AuditSettings(Optional.of(file), ByteSize.parse("1MiB"), 1);
 
-    assertThatThrownBy(() -> AuditTrail.open(settings, "a", meters, () -> "id", () -> NOW))
+    assertThatThrownBy(() -> AuditTrail.open(settings, "a", meters, SystemRuntime.INSTANCE))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("log.audit-file: cannot write ");
   }

@@ -23,8 +23,11 @@ class BackoffTest {
 
   @Test
   void aLoopIsOverIfItsNextPauseWouldPassTheDeadline() {
-    assertThat(new RetryLoop(Backoff.REPAIR, Duration.ofSeconds(59)).isOver()).isTrue();
-    assertThat(new RetryLoop(Backoff.REPAIR, Duration.ofHours(1)).isOver()).isFalse();
-    assertThat(new RetryLoop(Backoff.REPAIR).isOver()).isFalse();
+    assertThat(
+            new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofSeconds(59)).isOver())
+        .isTrue();
+    assertThat(new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofHours(1)).isOver())
+        .isFalse();
+    assertThat(new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR).isOver()).isFalse();
   }
 }

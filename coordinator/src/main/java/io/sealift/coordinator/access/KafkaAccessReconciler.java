@@ -11,7 +11,8 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicMismatchException;
 import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   private final short replicas;
   private final ClusterStateReplica view;
   private final RegionRemovalMarkers removals;
-  private final BackgroundScheduler thread = new BackgroundScheduler("kafka-access");
+  private final Worker thread = SystemRuntime.INSTANCE.worker("kafka-access");
   private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
 
   /**

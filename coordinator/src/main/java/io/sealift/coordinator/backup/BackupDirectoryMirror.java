@@ -3,7 +3,8 @@ package io.sealift.coordinator.backup;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class BackupDirectoryMirror implements AutoCloseable {
 
   private final Path path;
   private final BackupDirectory directory;
-  private final BackgroundScheduler thread = new BackgroundScheduler("backup-directory");
+  private final Worker thread = SystemRuntime.INSTANCE.worker("backup-directory");
   private volatile Result result;
   private volatile boolean isBusy;
   private volatile Instant begunAt = Instant.MIN;

@@ -20,7 +20,8 @@ import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ public final class ClusterBackupService implements AutoCloseable {
   private final InstantSource steady;
   private final HeadOfficeBackupScheduler own;
   private final Optional<BackupDirectoryMirror> copy;
-  private final BackgroundScheduler thread = new BackgroundScheduler("backups");
+  private final Worker thread = SystemRuntime.INSTANCE.worker("backups");
   private final Map<Region, SiteBackupSynchronizer> exchanges = new ConcurrentHashMap<>();
   private final Map<String, Instant> lagsSince = new ConcurrentHashMap<>();
   private final AtomicBoolean hasNews = new AtomicBoolean();

@@ -14,6 +14,7 @@ import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -136,7 +137,7 @@ public record JournalTopicClient(KafkaSettings settings) {
    * leave.
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.POLL, STOP_TIME);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, STOP_TIME);
     try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
       while (AdminFutures.await(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
           .values()

@@ -17,7 +17,8 @@ import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.CertificateDirectory;
@@ -70,7 +71,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private final InstantSource clock;
   private final AgentCertificates agents = new AgentCertificates();
   private final Map<Holder, Supplier<X509Certificate>> ownCertificates = new ConcurrentHashMap<>();
-  private final BackgroundScheduler timer = new BackgroundScheduler("certificates");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("certificates");
   private final SiteTokenBucket renewals = SiteTokenBucket.ofChanges();
   private final SiteTokenBucket faults = SiteTokenBucket.ofFaults();
   private final CertificateExpiryLog warnings = new CertificateExpiryLog();

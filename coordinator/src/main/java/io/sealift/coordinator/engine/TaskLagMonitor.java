@@ -7,7 +7,8 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,7 +42,7 @@ public final class TaskLagMonitor implements AutoCloseable {
   private final Supplier<Set<RegionId>> regions;
   private final MultiGauge gauges;
   private final ClockStepSafeKafkaClient<Admin> admin;
-  private final BackgroundScheduler repeating = new BackgroundScheduler("task-lag");
+  private final Worker repeating = SystemRuntime.INSTANCE.worker("task-lag");
 
   private TaskLagMonitor(
       KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {

@@ -14,7 +14,8 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
 import java.time.Clock;
@@ -66,7 +67,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private final ExpiredDirectiveFinder leftovers;
   private final AgentAddressPublisher addresses = new AgentAddressPublisher(this::send);
   private final List<TopicReader> readers;
-  private final BackgroundScheduler repeating = new BackgroundScheduler("ticket-key-announcer");
+  private final Worker repeating = SystemRuntime.INSTANCE.worker("ticket-key-announcer");
 
   private long intervals;
   private volatile Consumer<String> onRecreated = topic -> {};

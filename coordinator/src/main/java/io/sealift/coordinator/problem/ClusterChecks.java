@@ -16,7 +16,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.tls.CertificateExpiry;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
 
-  private static final InstantSource STEADY = new MonotonicClock();
+  private static final InstantSource STEADY = SystemRuntime.INSTANCE.monotonic();
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
   private ClusterChecks() {}

@@ -12,8 +12,8 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RegionJson;
-import io.sealift.runtime.schedule.BackgroundScheduler;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -41,7 +41,7 @@ public final class ProblemMonitor implements AutoCloseable {
   private final HostChecks hosts = new HostChecks();
   private final CapacityChecks capacity = new CapacityChecks(Runtime.getRuntime().maxMemory());
   private final ProblemHysteresis hysteresis = new ProblemHysteresis();
-  private final BackgroundScheduler timer = new BackgroundScheduler("problems");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("problems");
 
   /**
    * The parts of this coordinator that the checks ask directly, because their state is not in the
@@ -66,11 +66,10 @@ public final class ProblemMonitor implements AutoCloseable {
 
   /** Starts the regular checks, and passes their results to the notifier. */
   public void start(WebhookNotifier notifier, String coordinatorId) {
-    InstantSource steady = new MonotonicClock();
+    InstantSource steady = SystemRuntime.INSTANCE.monotonic();
     Supplier<List<Webhook>> hooks =
         () -> view.read(state -> Webhook.servedBy(state, coordinatorId));
-    BackgroundScheduler.Work round =
-        () -> notifier.run(hooks.get(), all(), steady.instant(), clock.instant());
+    Worker.Work round = () -> notifier.run(hooks.get(), all(), steady.instant(), clock.instant());
     timer.repeat(INTERVAL, INTERVAL, round);
   }
 

@@ -14,7 +14,8 @@ import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,7 +148,7 @@ public final class SiteDiagnosisStore {
           .filter(saved -> !agents.isRemoved(saved.region()))
           .ifPresent(saved -> known.put(saved.region(), saved.agents()));
     }
-    BackgroundScheduler saving = new BackgroundScheduler("diagnoses");
+    Worker saving = SystemRuntime.INSTANCE.worker("diagnoses");
     saving.repeat(SAVE_EVERY, SAVE_EVERY, () -> save(directory));
     return () -> {
       saving.close();

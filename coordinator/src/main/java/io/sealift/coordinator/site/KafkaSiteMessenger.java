@@ -14,7 +14,8 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,8 +54,8 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
-  private final BackgroundScheduler thread = new BackgroundScheduler("site-views");
-  private final BackgroundScheduler calling = new BackgroundScheduler("roll-calls");
+  private final Worker thread = SystemRuntime.INSTANCE.worker("site-views");
+  private final Worker calling = SystemRuntime.INSTANCE.worker("roll-calls");
   private final ClockStepSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
   private final JournalFollower followed;
   private final DecisionEngine engine;

@@ -34,6 +34,7 @@ import io.sealift.operations.audit.AuditSettings;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Acs3Signature;
@@ -104,7 +105,7 @@ final class ApiFixture implements AutoCloseable {
   final FakeNonceLog nonceLog = new FakeNonceLog();
   volatile Instant now = FakeJournal.NOW;
   final RecordedAudits audits = new RecordedAudits(() -> now);
-  final KafkaHealth kafka = new KafkaHealth(new SimpleMeterRegistry());
+  final KafkaHealth kafka = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
   volatile Optional<String> diskShortage = Optional.empty();
   volatile Optional<String> whyNotReady = Optional.empty();
   volatile CopyDryRunChecker dryRun =

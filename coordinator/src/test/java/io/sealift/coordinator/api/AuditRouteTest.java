@@ -12,6 +12,7 @@ import io.sealift.operations.audit.AuditEntry.What;
 import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.operations.audit.AuditTrail;
+import io.sealift.testing.ManualRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,8 +51,8 @@ final class AuditRouteTest {
                 AuditSettings.IN_LOG.kept()),
             "coordinator-1",
             new SimpleMeterRegistry(),
-            () -> "r-" + number.incrementAndGet(),
-            () -> FakeJournal.NOW.plusSeconds(number.get()))) {
+            new ManualRuntime(() -> FakeJournal.NOW.plusSeconds(number.get()))
+                .withIds(() -> "r-" + number.incrementAndGet()))) {
       trail.record(entry("alice", "POST /v1/jobs", "key-a", Outcome.ACCEPTED));
       trail.record(entry("bob", "ecs:CopyImage", "key-b", Outcome.DENIED));
       trail.record(entry("alice", "POST /v1/keys", "key-c", Outcome.FAILED));

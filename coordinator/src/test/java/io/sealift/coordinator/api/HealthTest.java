@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,9 @@ final class HealthTest {
   void aCoordinatorWhoseChangesAreNotDecidedIsNotReady() {
     CoordinatorHealth health =
         new CoordinatorHealth(
-            new KafkaHealth(new SimpleMeterRegistry()), Optional::empty, Optional::empty);
+            new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE),
+            Optional::empty,
+            Optional::empty);
     CommandSender late =
         (account, trace, command, accessKeyId) ->
             CompletableFuture.failedFuture(new EngineUnavailableException("late"));

@@ -25,7 +25,7 @@ import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Duration;
@@ -184,7 +184,7 @@ final class TransferRoutesTest extends WithApi {
   }
 
   private TransferTicket verified(String text) throws Exception {
-    TicketVerifier verifier = new TicketVerifier(new MonotonicClock());
+    TicketVerifier verifier = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
     verifier.trust(api.tickets.announcement(), Duration.ZERO);
     return verifier.verify(text);
   }

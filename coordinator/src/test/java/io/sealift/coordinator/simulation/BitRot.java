@@ -35,7 +35,7 @@ final class BitRot {
   private static final Duration LATER = Duration.ofDays(12);
 
   private final Cluster cluster;
-  private final Scheduler scheduler;
+  private final EventScheduler scheduler;
   private final ClusterState view;
   private final Map<ImageId, Image> finished = new HashMap<>();
   private int repairs;

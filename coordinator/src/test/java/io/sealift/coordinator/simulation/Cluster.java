@@ -66,7 +66,7 @@ final class Cluster {
             0);
   }
 
-  final Scheduler scheduler;
+  final EventScheduler scheduler;
   final IdSource ids;
   final Size size;
   final EnginePolicy policy;
@@ -96,7 +96,7 @@ final class Cluster {
     this.size = size;
     policy =
         TestPolicies.withRunning(TestPolicies.defaults(Set.copyOf(size.regions())), size.running());
-    scheduler = new Scheduler(seed);
+    scheduler = new EventScheduler(seed);
     losesAllHints = seed % 10 == 9;
     ids = () -> Long.toString(10_000_000_000_000L + ++drawn);
     model = new ReferenceModel(this);

@@ -58,7 +58,7 @@ final class Disaster {
       new Account.StoredAccessKey("ak-new", "sealed", true);
 
   private final Cluster cluster;
-  private final Scheduler scheduler;
+  private final EventScheduler scheduler;
   private final ClusterState view;
   private final Map<ImageId, Image> everAvailable = new TreeMap<>();
   private Map<String, Entity> backup = Map.of();

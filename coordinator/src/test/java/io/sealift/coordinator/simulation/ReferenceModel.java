@@ -378,7 +378,7 @@ final class ReferenceModel {
   }
 
   /** Returns a user's disk, drawn at the first call. A new version keeps some old segments. */
-  NavigableMap<Integer, String> uploaded(Snapshot snapshot, Scheduler scheduler) {
+  NavigableMap<Integer, String> uploaded(Snapshot snapshot, EventScheduler scheduler) {
     return plain.computeIfAbsent(
         snapshot.snapshotId(),
         id -> {

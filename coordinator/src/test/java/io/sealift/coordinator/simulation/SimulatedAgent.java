@@ -24,7 +24,7 @@ import java.util.Optional;
 final class SimulatedAgent {
   private static final int SLOTS = 2;
   private final Cluster cluster;
-  private final Scheduler scheduler;
+  private final EventScheduler scheduler;
   final AgentId id;
   final SimulatedRegion region;
   private final Map<CopyJobId, DirectiveMessage.JobDirectives> directives = new LinkedHashMap<>();

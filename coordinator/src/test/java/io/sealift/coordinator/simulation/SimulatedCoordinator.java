@@ -36,7 +36,7 @@ final class SimulatedCoordinator {
       new RefusedRequest.RecordPosition(0, 7, Optional.empty());
 
   private final Cluster cluster;
-  private final Scheduler scheduler;
+  private final EventScheduler scheduler;
   private final String name;
   private boolean up = true;
   private long stalledUntil;

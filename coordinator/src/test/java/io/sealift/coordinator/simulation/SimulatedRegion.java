@@ -13,7 +13,7 @@ final class SimulatedRegion {
   final TaskQueue tasks;
   final List<SimulatedAgent> agents = new ArrayList<>();
 
-  SimulatedRegion(RegionId id, Scheduler scheduler) {
+  SimulatedRegion(RegionId id, EventScheduler scheduler) {
     this.id = id;
     this.keys = new SimulatedKeys(id);
     this.tasks = new TaskQueue(scheduler);

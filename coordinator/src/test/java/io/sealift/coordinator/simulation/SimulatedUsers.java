@@ -39,7 +39,7 @@ final class SimulatedUsers {
   private static final List<AccountId> ACCOUNTS =
       List.of(new AccountId("acme"), new AccountId("bold"));
   private final Cluster cluster;
-  private final Scheduler scheduler;
+  private final EventScheduler scheduler;
   private final List<Cluster.Input> asked = new ArrayList<>();
   private int number;
 

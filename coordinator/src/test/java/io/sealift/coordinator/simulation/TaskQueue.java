@@ -12,10 +12,10 @@ import java.util.Optional;
 final class TaskQueue {
   private static final int DELIVERY_LIMIT = 5;
   private static final long LOCK_MILLIS = 15_000;
-  private final Scheduler scheduler;
+  private final EventScheduler scheduler;
   private final List<Delivery> deliveries = new ArrayList<>();
 
-  TaskQueue(Scheduler scheduler) {
+  TaskQueue(EventScheduler scheduler) {
     this.scheduler = scheduler;
   }
 

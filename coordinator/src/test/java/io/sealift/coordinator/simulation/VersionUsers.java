@@ -44,7 +44,7 @@ final class VersionUsers {
       List.of(new ImageNameId(ACME, "web"), new ImageNameId(new AccountId("bold"), "web"));
 
   private final Cluster cluster;
-  private final Scheduler scheduler;
+  private final EventScheduler scheduler;
   private final ClusterState view;
 
   VersionUsers(Cluster cluster) {

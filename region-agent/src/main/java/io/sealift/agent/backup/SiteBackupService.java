@@ -15,7 +15,8 @@ import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,7 +47,7 @@ public final class SiteBackupService implements AutoCloseable {
   private final HeadOfficeBackupReceiver held;
   private final Consumer<AgentMessage> reporter;
   private final InstantSource clock;
-  private final BackgroundScheduler timer = new BackgroundScheduler("backups");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("backups");
 
   // Only the newest pending message of each kind is kept, so a flood of messages cannot fill the
   // memory.

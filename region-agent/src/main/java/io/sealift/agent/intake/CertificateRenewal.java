@@ -4,7 +4,8 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.CertificateExpiryLog;
@@ -31,7 +32,7 @@ public final class CertificateRenewal implements AutoCloseable {
   private final ReloadingCertificate own;
   private final KafkaReporter reporter;
   private final InstantSource clock;
-  private final BackgroundScheduler timer = new BackgroundScheduler("certificate-renewal");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("certificate-renewal");
   private final CertificateExpiryLog warnings = new CertificateExpiryLog();
   private long checks;
   private boolean wasRenewed;

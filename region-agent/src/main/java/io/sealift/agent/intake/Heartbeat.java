@@ -4,7 +4,8 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class Heartbeat implements AutoCloseable {
   private final KafkaReporter reporter;
   private final RunningAttempts attempts;
   private final Supplier<AgentRegistered> registration;
-  private final BackgroundScheduler timer = new BackgroundScheduler("heartbeat");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("heartbeat");
 
   private Optional<AgentRegistered> last = Optional.empty();
   private volatile boolean started;

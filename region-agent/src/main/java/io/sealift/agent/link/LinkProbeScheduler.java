@@ -7,8 +7,9 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
   private final Function<RegionId, Optional<Long>> rates;
   private final Map<RegionId, Result> results = new ConcurrentSkipListMap<>();
   private final Set<RegionId> running = ConcurrentHashMap.newKeySet();
-  private final BackgroundScheduler timer = new BackgroundScheduler("link-probes");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("link-probes");
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           THREADS,

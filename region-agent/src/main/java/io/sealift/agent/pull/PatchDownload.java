@@ -27,6 +27,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -204,7 +205,7 @@ public final class PatchDownload implements AutoCloseable {
 
   private byte[] awaitHead(String path, byte[] secret) throws FailureException {
     byte[] bytes = new byte[PatchTable.length(pull.wanted().geometry(), pull.segment())];
-    RetryLoop pauses = new RetryLoop(Backoff.POLL);
+    RetryLoop pauses = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
     for (int surveys = 0; ; ) {
       try {
         pull.askPatchMaker();

@@ -13,9 +13,10 @@ import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ public final class SiteViewService implements AutoCloseable {
   private final KeyDirectiveTracker known;
   private final Consumer<ViewApplied> reporter;
   private final EncryptionContext context;
-  private final BackgroundScheduler timer = new BackgroundScheduler("site-view");
+  private final Worker timer = SystemRuntime.INSTANCE.worker("site-view");
   private final SiteViewListener listener;
   private final AtomicBoolean isDue = new AtomicBoolean(true);
 
@@ -86,7 +87,9 @@ public final class SiteViewService implements AutoCloseable {
    * @return whether the agent now serves hosts
    */
   public boolean resume() throws InterruptedException {
-    for (RetryLoop retries = new RetryLoop(Backoff.KEY_SERVICE); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.KEY_SERVICE);
+        ;
+        retries.pause()) {
       try {
         open();
         break;

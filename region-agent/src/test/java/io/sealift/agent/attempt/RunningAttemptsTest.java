@@ -15,7 +15,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskHeader;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TicketVerifier;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class RunningAttemptsTest {
         new AttemptContext.Dependencies(
             AGENT,
             new TargetDirectives(SOUTH),
-            new TicketVerifier(new MonotonicClock()),
+            new TicketVerifier(SystemRuntime.INSTANCE.monotonic()),
             reporter,
             () -> false),
         new TraceParentFactory().begin(),

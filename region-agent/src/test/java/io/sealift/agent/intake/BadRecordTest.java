@@ -17,7 +17,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TicketVerifier;
@@ -52,7 +52,7 @@ class BadRecordTest {
   private final TargetDirectives directives = new TargetDirectives(SOUTH);
   private final DirectiveListener control =
       new DirectiveListener(
-          new TicketVerifier(new MonotonicClock()),
+          new TicketVerifier(SystemRuntime.INSTANCE.monotonic()),
           directives,
           new StoreAcceptanceTracker(SOUTH, STORE),
           new KeyDirectiveTracker(new RegionId("south")),

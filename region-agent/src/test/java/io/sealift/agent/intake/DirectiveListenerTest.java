@@ -20,7 +20,7 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TicketRefusedException;
 import io.sealift.security.ticket.TicketSigner;
@@ -42,7 +42,7 @@ class DirectiveListenerTest {
   private static final AccessRight ACCESS_KEY = AccessRight.accessKey("ak-1");
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final TicketVerifier tickets = new TicketVerifier(new MonotonicClock());
+  private final TicketVerifier tickets = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
   private final TicketSigner signer = new TicketSigner("c1");
   private final String ticket =
       signer.sign(

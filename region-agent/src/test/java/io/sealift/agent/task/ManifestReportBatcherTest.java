@@ -32,7 +32,7 @@ import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TicketVerifier;
 import java.time.Instant;
@@ -54,7 +54,7 @@ class ManifestReportBatcherTest {
               new AttemptContext.Dependencies(
                   new AgentId("south-1"),
                   new TargetDirectives(SOUTH),
-                  new TicketVerifier(new MonotonicClock()),
+                  new TicketVerifier(SystemRuntime.INSTANCE.monotonic()),
                   new Reporter() {
                     @Override
                     public void sendBestEffort(ReportMessage message) {}

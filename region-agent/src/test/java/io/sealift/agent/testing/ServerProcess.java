@@ -4,6 +4,7 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -73,7 +74,7 @@ final class ServerProcess implements AutoCloseable {
   /** Repeats a call until the server answers it. */
   @SuppressWarnings("checkstyle:IllegalCatch")
   <T> T await(Callable<T> call) throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.POLL, Duration.ofMinutes(3));
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, Duration.ofMinutes(3));
     while (true) {
       try {
         return call.call();

@@ -25,7 +25,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TicketSigner;
 import io.sealift.security.ticket.TicketVerifier;
@@ -61,7 +61,7 @@ final class TransferFixture implements AutoCloseable {
   final Vertx vertx = AgentHttpServer.newVertx();
   final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   final TicketSigner signer = new TicketSigner("k1");
-  final TicketVerifier verifier = new TicketVerifier(new MonotonicClock());
+  final TicketVerifier verifier = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
   final AgentRegistry agents = new AgentRegistry();
   final AgentSigner puller = new AgentSigner(new AgentId("puller"), verifier);
   final AgentSigner sourceSigner = new AgentSigner(new AgentId("source"), verifier);

@@ -5,6 +5,7 @@ import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Predicate;
@@ -23,7 +24,7 @@ final class BackupWaiter {
   static BackupApi.BackupsJson settled(ApiClient client, Predicate<MachineBackupJson> isAwaited)
       throws IOException, InterruptedException {
     BackupApi.BackupsJson backups = client.call(BackupApi.GET_BACKUPS);
-    for (RetryLoop retries = new RetryLoop(Backoff.REQUEST, MAKING);
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, MAKING);
         backups.running() || backups.machines().isEmpty(); ) {
       if (retries.isOver()) {
         throw new IOException(
@@ -32,7 +33,7 @@ final class BackupWaiter {
       retries.pause();
       backups = client.call(BackupApi.GET_BACKUPS);
     }
-    RetryLoop retries = new RetryLoop(Backoff.REQUEST, ARRIVAL);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, ARRIVAL);
     while (!retries.isOver() && backups.machines().stream().anyMatch(isAwaited)) {
       retries.pause();
       backups = client.call(BackupApi.GET_BACKUPS);

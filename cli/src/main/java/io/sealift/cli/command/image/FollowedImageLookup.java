@@ -18,6 +18,7 @@ import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +89,9 @@ record FollowedImageLookup(ApiClient client, String image) {
   void await(RegionId region, UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {
     String said = "";
-    for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+        ;
+        retries.pause()) {
       List<VersionJson> released =
           find().map(NameJson::versions).orElse(List.of()).stream()
               .filter(version -> version.state().is(VersionState.RELEASED))

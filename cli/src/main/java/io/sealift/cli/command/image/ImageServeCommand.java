@@ -26,6 +26,7 @@ import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,7 +138,9 @@ public final class ImageServeCommand extends ClientCommand implements UsageHintP
       throws IOException, InterruptedException, CommandFailure {
     NativeLibraries.load();
     String said = "";
-    for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+        ;
+        retries.pause()) {
       try {
         return sites.ask(Optional.ofNullable(region), this::choose, () -> choose(sites.client()));
       } catch (IOException e) {

@@ -21,6 +21,7 @@ import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -56,7 +57,7 @@ record VersionReleaseWatcher(
    */
   VersionJson await() throws IOException, InterruptedException, CommandFailure {
     Map<String, String> reasons = new HashMap<>();
-    RetryLoop retries = new RetryLoop(Backoff.POLL);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
     ListFilter byName = ListFilter.NONE.name(name.substring(name.indexOf('/') + 1));
     ListFilter filter = byName.version(number);
     while (true) {

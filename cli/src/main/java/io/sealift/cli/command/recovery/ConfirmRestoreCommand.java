@@ -17,6 +17,7 @@ import io.sealift.protocol.api.RestoreJson.SuspendedAccessKey;
 import io.sealift.protocol.api.RestoreJson.SuspendedShare;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -208,7 +209,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   /** Polls the restore's status until no region matches {@code isAwaited}, or the timeout ends. */
   private static RestoreJson await(ApiClient client, Predicate<RegionComparison> isAwaited)
       throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.POLL, TIMEOUT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, TIMEOUT);
     while (true) {
       RestoreJson restore = client.call(RecoveryApi.GET_RESTORE);
       if (restore.regions().stream().noneMatch(isAwaited) || retries.isOver()) {

@@ -27,6 +27,7 @@ import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinTokenJson;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -192,7 +193,7 @@ public final class RegionAddCommand extends ClientCommand {
   private OperationAccepted replaceWhenSilent(
       ApiClient client, RegionId id, RegionApi.Replacement request)
       throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(Backoff.CONNECTION, SILENCE);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, SILENCE);
     List<Instant> heard = heartbeats(client, id);
     for (boolean isFirst = true; ; isFirst = false) {
       try {

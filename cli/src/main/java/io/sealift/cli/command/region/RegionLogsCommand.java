@@ -14,6 +14,7 @@ import io.sealift.protocol.api.DiagnosisApi.AgentLogJson;
 import io.sealift.protocol.api.DiagnosisApi.RegionLogsJson;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +46,8 @@ public final class RegionLogsCommand extends ClientCommand {
     RegionId id = RegionNameParser.parse("REGION", region);
     client.call(DiagnosisApi.REQUEST_REGION_LOGS.of(id));
     long end = System.nanoTime() + OFFLINE_WAIT.toNanos();
-    RetryLoop retries = new RetryLoop(Backoff.REQUEST, Duration.ofMinutes(1));
+    RetryLoop retries =
+        new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, Duration.ofMinutes(1));
     RegionLogsJson logs;
     do {
       retries.pause();

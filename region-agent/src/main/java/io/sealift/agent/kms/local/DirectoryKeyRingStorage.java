@@ -5,6 +5,7 @@ import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -119,7 +120,7 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
    * it. Returns null on timeout.
    */
   private static @Nullable FileLock lock(FileChannel channel) throws IOException {
-    RetryLoop retries = new RetryLoop(Backoff.NEARBY, LOCK_WAIT);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, LOCK_WAIT);
     try {
       while (!retries.isOver() && !Thread.currentThread().isInterrupted()) {
         FileLock lock = tryLock(channel);

@@ -9,7 +9,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.ConditionalFileStorage;
 import io.sealift.agent.store.StoreException;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -83,7 +83,8 @@ public final class KeyRingLocator {
 
   /** Creates an instance that records no metrics, for use by command-line tools. */
   public static KeyRingLocator of(KeyRingSettings settings, SharedFilesSupplier store) {
-    return new KeyRingLocator(settings, store, new SimpleMeterRegistry(), new MonotonicClock());
+    return new KeyRingLocator(
+        settings, store, new SimpleMeterRegistry(), SystemRuntime.INSTANCE.monotonic());
   }
 
   /** Returns the location for a local directory that holds the ring and its password. */

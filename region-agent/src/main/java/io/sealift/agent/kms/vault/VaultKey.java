@@ -7,7 +7,7 @@ import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.FailureCode;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -54,7 +54,8 @@ public final class VaultKey implements ExternalMasterKey {
    *     KEY_SERVICE_UNAVAILABLE} if Vault is unreachable or refuses the token
    */
   public static void check(VaultSettings settings) throws KmsException {
-    VaultKey key = new VaultKey(settings, new SimpleMeterRegistry(), new MonotonicClock());
+    VaultKey key =
+        new VaultKey(settings, new SimpleMeterRegistry(), SystemRuntime.INSTANCE.monotonic());
     byte[] context = new byte[1];
     byte[] unused = key.open(key.seal(new byte[32], context), context);
   }

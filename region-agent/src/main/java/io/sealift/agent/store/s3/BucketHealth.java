@@ -3,7 +3,7 @@ package io.sealift.agent.store.s3;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.WriteFailureCause;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,8 @@ final class BucketHealth {
   private static final int PROBE_BYTES = 64 << 10;
 
   private final BucketClient bucket;
-  private final UploadFailureTracker uploads = new UploadFailureTracker(new MonotonicClock());
+  private final UploadFailureTracker uploads =
+      new UploadFailureTracker(SystemRuntime.INSTANCE.monotonic());
   private final String probe = ConditionalWriteProbe.newTestObject();
 
   private volatile Optional<String> readProblem = Optional.empty();

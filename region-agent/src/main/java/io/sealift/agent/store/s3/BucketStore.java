@@ -21,7 +21,7 @@ import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -71,8 +71,8 @@ final class BucketStore implements SegmentStore {
     this.isConditional = isConditional;
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
-    this.buffered = new DiskBufferedObjectCache(scratch, new MonotonicClock());
-    this.unreadable = new LostObjectDetector(health::tryAll, new MonotonicClock());
+    this.buffered = new DiskBufferedObjectCache(scratch, SystemRuntime.INSTANCE.monotonic());
+    this.unreadable = new LostObjectDetector(health::tryAll, SystemRuntime.INSTANCE.monotonic());
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.DiskReserve;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -150,7 +151,7 @@ final class ScratchSpace {
               .formatted((bytes >> 20) + 1, limitBytes >> 20));
     }
     try {
-      RetryLoop wait = new RetryLoop(Backoff.NEARBY, TIMEOUT);
+      RetryLoop wait = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
       while (!tryTake(user, bytes)) {
         stop.check();
         if (wait.isOver()) {

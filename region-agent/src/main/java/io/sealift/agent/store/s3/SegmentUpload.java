@@ -6,6 +6,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,6 +109,7 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
   public void complete() throws StoreException {
     RetryLoop retries =
         new RetryLoop(
+            SystemRuntime.INSTANCE,
             Backoff.CONNECTION,
             Duration.ofNanos(Math.min(System.nanoTime() - startNanos, MAX_TIMEOUT.toNanos())));
     RequestBody body =

@@ -17,6 +17,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +94,7 @@ final class TaskIntakeBenchmark {
           new FakeWorkers(
               () -> longest.accumulateAndGet(System.nanoTime() - start, Math::max),
               joining::release);
-      KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+      KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
       new Thread(
               new TaskFetcher(
                   kafka, group, places, never, health, new IdleState(Duration.ofDays(1))),

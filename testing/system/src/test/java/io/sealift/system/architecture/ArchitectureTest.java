@@ -386,7 +386,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
-                "java\\.util\\.(Random|random\\..*|concurrent\\..*)|java\\.security\\.SecureRandom|java\\.lang\\.Thread|java\\.util\\.Timer|io\\.sealift\\.runtime\\.schedule\\.(RetryLoop|BackgroundScheduler)"));
+                "java\\.util\\.(Random|random\\..*|concurrent\\..*)|java\\.security\\.SecureRandom|java\\.lang\\.Thread|java\\.util\\.Timer|io\\.sealift\\.runtime\\.schedule\\.(RetryLoop|Worker)"));
   }
 
   @Test

@@ -12,7 +12,8 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.JoinToken;
@@ -67,7 +68,7 @@ class JoinAttackIT {
   private final ClusterClient client;
   private final Path disk;
   private final Map<String, Set<Instant>> expiries = new ConcurrentHashMap<>();
-  private final BackgroundScheduler watch = new BackgroundScheduler("expiries");
+  private final Worker watch = SystemRuntime.INSTANCE.worker("expiries");
   private String used = "";
   private String image = "";
 

@@ -32,6 +32,7 @@ import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskHeader;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.system.kafka.TopicDamage;
 import java.io.IOException;
@@ -62,7 +63,8 @@ class JobEngineIT {
   private static final RegionId REGION = new RegionId("east");
   private static final RegionId ADDED = new RegionId("west");
   @TempDir private Path directory;
-  private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+  private final KafkaHealth health =
+      new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
   private final IdSource ids = new RandomIdSource();
   private final TraceParentFactory traces = new TraceParentFactory();
 

@@ -25,6 +25,7 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.system.kafka.TopicChanges;
 import io.sealift.system.kafka.TopicDamage;
 import java.io.IOException;
@@ -87,7 +88,7 @@ class KafkaJobJournalIT extends JobJournalContract {
         TopicReader.fromBeginning(
             kafka,
             List.of(Topics.JOURNAL),
-            new KafkaHealth(new SimpleMeterRegistry()),
+            new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE),
             record -> {
               read.add(record.offset());
               follower.handle(record);
@@ -142,7 +143,7 @@ class KafkaJobJournalIT extends JobJournalContract {
     Set<Integer> sizes = ConcurrentHashMap.newKeySet();
     JournalFollower follower =
         new JournalFollower(view, entity -> sizes.add(view.read(ClusterState::size)));
-    KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+    KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
     try (Journal owner = open();
         TopicReader reader =
             TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, follower)) {

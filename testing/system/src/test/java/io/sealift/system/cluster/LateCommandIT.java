@@ -21,6 +21,7 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,8 @@ class LateCommandIT {
       new Command.CreateKey("east", Optional.empty(), Optional.empty(), Optional.empty());
 
   @TempDir private Path directory;
-  private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+  private final KafkaHealth health =
+      new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
   private final IdSource ids = new RandomIdSource();
   private final TraceParentFactory traces = new TraceParentFactory();
 

@@ -24,7 +24,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.StoreIdentity;
-import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.ticket.TicketRefusedException;
 import io.sealift.security.ticket.TicketSigner;
@@ -59,8 +59,9 @@ class TicketKeyIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir Path directory;
-  private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
-  private final TicketVerifier agent = new TicketVerifier(new MonotonicClock());
+  private final KafkaHealth health =
+      new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
+  private final TicketVerifier agent = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
   private EmbeddedKafka kafka;
   private KafkaSettings settings;
   private TopicReader reader;

@@ -15,6 +15,7 @@ import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.system.log.ExpectedErrors;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,7 +50,8 @@ class TopicReaderIT {
 
   @TempDir Path directory;
   private final List<String> read = new CopyOnWriteArrayList<>();
-  private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+  private final KafkaHealth health =
+      new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
   private EmbeddedKafka kafka;
   private KafkaSettings settings;
 

@@ -17,7 +17,8 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
 import java.io.IOException;
@@ -58,7 +59,7 @@ class IdleSiteIT {
   private static final String DEAD = "dead";
 
   private final SiteNetwork network = new SiteNetwork();
-  private final BackgroundScheduler registrations = new BackgroundScheduler("simulated-sites");
+  private final Worker registrations = SystemRuntime.INSTANCE.worker("simulated-sites");
   private final List<KafkaReporter> simulated = new ArrayList<>();
 
   @TempDir Path work;
@@ -151,7 +152,7 @@ class IdleSiteIT {
     return TopicReader.fromBeginning(
         kafkaOf(HUB).withLongFetches(),
         List.of(Topics.DIRECTIVES),
-        new KafkaHealth(new SimpleMeterRegistry()),
+        new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE),
         handler);
   }
 

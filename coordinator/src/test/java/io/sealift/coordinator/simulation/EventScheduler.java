@@ -10,7 +10,7 @@ import java.util.Random;
 /**
  * Virtual time: whatever happens, happens here, in one order for one seed. Confined to one thread.
  */
-final class Scheduler {
+final class EventScheduler {
   private static final int TRACE = 80;
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -23,7 +23,7 @@ final class Scheduler {
   private long millis;
   private long number;
 
-  Scheduler(long seed) {
+  EventScheduler(long seed) {
     this.random = new Random(seed);
   }
 

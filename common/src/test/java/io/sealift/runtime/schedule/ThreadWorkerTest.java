@@ -7,11 +7,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class BackgroundSchedulerTest {
+class ThreadWorkerTest {
   @Test
   void anErrorDoesNotEndTheRepetition() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(2);
-    try (BackgroundScheduler schedule = new BackgroundScheduler("test")) {
+    try (Worker schedule = SystemRuntime.INSTANCE.worker("test")) {
       schedule.repeat(
           Duration.ZERO,
           Duration.ofMillis(10),

@@ -1,0 +1,23 @@
+package io.sealift.runtime.schedule;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Provides a role's threads. They never keep the process alive, and each logs an unexpected
+ * exception of its work. Thread-safe.
+ */
+public interface Scheduler {
+  /** Creates one thread with this name. Work that may hang on a disk needs a worker of its own. */
+  Worker worker(String name);
+
+  /**
+   * Returns an executor that starts each task at once, on a thread with this name. The caller
+   * limits the number of tasks. Idle threads end by themselves.
+   */
+  Executor threads(String name);
+
+  /** Works as {@link CompletableFuture#orTimeout}. */
+  <T> CompletableFuture<T> orTimeout(CompletableFuture<T> result, Duration timeout);
+}

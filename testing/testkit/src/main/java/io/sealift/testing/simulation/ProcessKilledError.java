@@ -1,0 +1,8 @@
+package io.sealift.testing.simulation;
+
+/** Unwinds a thread of a killed process, because Java cannot stop a thread. */
+public final class ProcessKilledError extends Error {
+  ProcessKilledError() {
+    super("the simulated process was killed", null, false, false);
+  }
+}

@@ -1,0 +1,5 @@
+/** Virtual time, threads and topics, on which real roles run repeatably. Knows no role. */
+@NullMarked
+package io.sealift.testing.simulation;
+
+import org.jspecify.annotations.NullMarked;
