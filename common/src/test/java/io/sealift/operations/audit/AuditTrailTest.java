@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,7 +155,7 @@ class AuditTrailTest {
     AuditSettings small =
         new AuditSettings(Optional.of(directory.resolve("audit.jsonl")), ByteSize.parse("1MiB"), 1);
     List<String> many = IntStream.range(0, 50).mapToObj(i -> "m-" + i).toList();
-    AtomicInteger id = new AtomicInteger();
+
     try (AuditTrail trail =
         AuditTrail.open(small, "coordinator-1", meters, SystemRuntime.INSTANCE)) {
       trail.record(entry(List.of("stolen"), Outcome.ACCEPTED));
