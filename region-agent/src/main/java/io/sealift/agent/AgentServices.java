@@ -126,6 +126,7 @@ final class AgentServices implements AutoCloseable {
   /** Locks the store and opens the ports. */
   AgentServices(
       RegionAgentSettings settings,
+      AgentEnvironment environment,
       OpenedStore opened,
       Dependencies parts,
       RoleMetricsRegistry telemetry,

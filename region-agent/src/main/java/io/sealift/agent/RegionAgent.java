@@ -147,7 +147,13 @@ public final class RegionAgent implements AutoCloseable {
           new AgentServices.Dependencies(
               kms, reports, new HostApiHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
-          new AgentServices(settings, entry.opened(), parts, telemetry, this::whyNotReady);
+          new AgentServices(
+              settings,
+              AgentEnvironment.system(settings, telemetry),
+              entry.opened(),
+              parts,
+              telemetry,
+              this::whyNotReady);
       made = true;
       return wired;
     } finally {
