@@ -98,7 +98,14 @@ final class TestRegion implements AutoCloseable {
     var parts =
         new AgentServices.Dependencies(
             kms, reporter, new HostApiHandler(access, kms, audit, telemetry.registry()));
-    this.services = new AgentServices(settings, store, parts, telemetry, Optional::empty);
+    this.services =
+        new AgentServices(
+            settings,
+            AgentEnvironment.system(settings, telemetry),
+            store,
+            parts,
+            telemetry,
+            Optional::empty);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
