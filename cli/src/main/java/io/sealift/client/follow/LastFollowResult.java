@@ -2,9 +2,7 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ClientStateFileCodec;
 import io.sealift.client.report.UserMessages;
-import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.release.ProgramRelease;
-import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.runtime.schedule.Backoff;
 import java.io.IOException;
@@ -36,7 +34,10 @@ public record LastFollowResult(
   /** How often an unchanged result is reported again; rarely, because the link may be metered. */
   private static final Duration REPEAT = Duration.ofHours(1);
 
-  private static final Duration REPORT_LIMIT = Duration.ofSeconds(15);
+  /** Sends a host's result to the head office. */
+  public interface Reporter {
+    void report(HostReport report) throws IOException, InterruptedException;
+  }
 
   /** Reads the last pass's result. Empty if the file is missing or damaged. */
   public static Optional<LastFollowResult> read(Path directory) {
@@ -100,17 +101,15 @@ public record LastFollowResult(
    * Saves this result, and sends it to the head office if it has changed or was last sent an hour
    * ago. A failure is only a warning, because the next run retries.
    */
-  public void saveAndReport(Path directory, SiteRequestRouter sites, UserMessages notes)
+  public void saveAndReport(Path directory, Reporter office, Instant now, UserMessages notes)
       throws InterruptedException {
-    Instant now = Instant.now();
+
     Optional<Instant> reported = reportedAt;
     try {
       if (reported
           .filter(time -> Duration.between(time, now).abs().compareTo(REPEAT) < 0)
           .isEmpty()) {
-        var unused =
-            sites.atOffice(
-                () -> sites.client().callWithin(REPORT_LIMIT, HostReportApi.REPORT_HOST, report));
+        office.report(report);
         reported = Optional.of(now);
       }
     } catch (IOException e) {

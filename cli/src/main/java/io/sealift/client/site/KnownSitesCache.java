@@ -193,7 +193,7 @@ public final class KnownSitesCache {
    * Merges a coordinator's site list into the cache. Agents of removed regions are kept, so that
    * VMs there can still start. Old signing keys are kept for sites that have not caught up yet.
    */
-  static CachedSites merge(Optional<CachedSites> old, SitesJson answer) {
+  public static CachedSites merge(Optional<CachedSites> old, SitesJson answer) {
     Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
     for (SavedSite site : old.map(CachedSites::sites).orElse(List.of())) {
       if (!site.agents().isEmpty()) {

@@ -45,7 +45,7 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
    * Verifies the coordinator's signature on each image in an agent's response. One invalid image
    * fails the whole response.
    */
-  static SiteImageCatalog verify(SavedSite site, AccountId account, List<SignedImage> answer)
+  public static SiteImageCatalog verify(SavedSite site, AccountId account, List<SignedImage> answer)
       throws IOException {
     TextVerifier coordinators = TextVerifier.of(site.signingKeys());
     List<SiteImage> images = new ArrayList<>();

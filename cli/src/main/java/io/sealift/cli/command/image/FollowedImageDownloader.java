@@ -1,10 +1,8 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.TransferModeOption;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.follow.TemplateDiskCache;
-import io.sealift.client.follow.TemplateReconciler;
 import io.sealift.client.follow.TemplateSpec;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.layout.ExportFileLayout;
@@ -16,14 +14,15 @@ import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialExportFile;
+import io.sealift.protocol.api.HostReportApi;
+import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.api.SignatureJson;
-import io.sealift.protocol.view.SiteImage;
 import io.sealift.runtime.file.SidecarPath;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,9 @@ import java.util.stream.IntStream;
  * download updates the previous version's files, so only the changes are transferred. Not
  * thread-safe.
  */
-final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
+final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
+  private static final Duration REPORT_LIMIT = Duration.ofSeconds(15);
+
   private final TemplateDiskCache cache;
   private final SiteRequestRouter sites;
   private final Supplier<ProgressDisplay> displays;
@@ -60,8 +61,11 @@ final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
     this.notes = notes;
   }
 
-  SiteRequestRouter sites() {
-    return sites;
+  @Override
+  public void report(HostReport report) throws IOException, InterruptedException {
+    var unused =
+        sites.atOffice(
+            () -> sites.client().callWithin(REPORT_LIMIT, HostReportApi.REPORT_HOST, report));
   }
 
   long receivedBytes() {
@@ -89,30 +93,6 @@ final class FollowedImageDownloader implements TemplateReconciler.ImageSource {
       return catalog().find(cache.entry().image()).image().status().is(ImageStatus.LOST);
     } catch (IOException e) {
       return false; // The error is cached, and the next call of catalog() throws it again.
-    }
-  }
-
-  /**
-   * Returns a change token for the latest version, like an ETag. The token changes with each
-   * release, rollback and new signature. Empty if the site offers no version.
-   */
-  Optional<String> wanted() throws InterruptedException {
-    try {
-      SiteImage latest = catalog().find(cache.entry().image());
-      return latest
-          .history()
-          .map(
-              history ->
-                  ApiJson.line(
-                      List.of(
-                          latest.image().version(),
-                          latest.image().digest(),
-                          history.stamp(),
-                          latest.image().signatures().orElse(List.of()).stream()
-                              .map(SignatureJson::signer)
-                              .toList())));
-    } catch (IOException e) {
-      return Optional.empty();
     }
   }
 

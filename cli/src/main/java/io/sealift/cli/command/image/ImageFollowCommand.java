@@ -2,6 +2,7 @@ package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.image.ImageFollowUpdater.Host;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
@@ -208,7 +209,7 @@ public final class ImageFollowCommand extends ClientCommand {
                   platform,
                   region,
                   new RollbackGuard(paths().decisions(entry), entry, acceptsOlder, notes()),
-                  environment().containsKey(SystemdFollowTimers.BY_TIMER),
+                  Host.local(entry, environment().containsKey(SystemdFollowTimers.BY_TIMER)),
                   notes())
               .run();
     }
@@ -240,7 +241,7 @@ public final class ImageFollowCommand extends ClientCommand {
         "%s has lost %s, so no template was made yet".formatted(entry.region(), entry.image());
     warn(reason + "; the timer takes the first version that arrives");
     printout.result(
-        ImageFollowUpdater.report(entry, Optional.empty(), Optional.of(reason)),
+        Host.local(entry, false).report(entry, Optional.empty(), Optional.of(reason)),
         Map.of("receivedBytes", 0, "hasTimer", true));
   }
 

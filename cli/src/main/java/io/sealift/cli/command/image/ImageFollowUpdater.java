@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.client.ApiJson;
 import io.sealift.client.HostName;
 import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.InsufficientSpaceException;
@@ -18,26 +19,58 @@ import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.view.SiteImage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Runs one pass of {@code image follow}, which updates the host's template to the latest version.
  * Saves its result for the next pass, and reports it to the head office. Not thread-safe.
- *
- * @param byTimer false if a user has typed the command
  */
-record ImageFollowUpdater(
+public record ImageFollowUpdater(
     TemplateDiskCache cache,
     VmTemplatePlatform platform,
-    FollowedImageDownloader region,
+    Cluster cluster,
     RollbackGuard seen,
-    boolean byTimer,
+    Host host,
     UserMessages notes) {
+  /** The site that has the image, and the head office that gets the result. */
+  public interface Cluster extends TemplateReconciler.ImageSource, LastFollowResult.Reporter {}
+
+  /**
+   * The machine that runs the pass.
+   *
+   * @param matchesTimer whether its timer has exactly the settings of this pass
+   * @param byTimer false if a user has typed the command
+   */
+  public record Host(
+      String name, InstantSource clock, boolean hasTimer, boolean matchesTimer, boolean byTimer) {
+    HostReport report(ImageFollowConfig entry, Optional<Integer> version, Optional<String> error) {
+      return new HostReport(
+          entry.image(),
+          entry.region(),
+          name,
+          entry.id(),
+          hasTimer,
+          version,
+          error,
+          Optional.of(ProgramRelease.CURRENT));
+    }
+
+    static Host local(ImageFollowConfig entry, boolean byTimer) throws IOException {
+      boolean hasTimer = SystemdFollowTimers.has(entry);
+      boolean matches = hasTimer && SystemdFollowTimers.repeats(entry);
+      return new Host(thisHost(), InstantSource.system(), hasTimer, matches, byTimer);
+    }
+  }
+
   static String thisHost() throws IOException {
     return HostName.read().orElse("unknown");
   }
@@ -46,12 +79,12 @@ record ImageFollowUpdater(
    * Updates the template once, and reports the result. A run from the systemd timer skips the
    * update during the backoff after a failure.
    */
-  HostReport run() throws IOException, InterruptedException, CommandFailure {
+  public HostReport run() throws IOException, InterruptedException, CommandFailure {
     Optional<LastFollowResult> last = LastFollowResult.read(cache.directory());
-    Optional<String> wanted = region.wanted();
+    Optional<String> wanted = wanted();
     Optional<Duration> wait =
-        byTimer
-            ? last.flatMap(pass -> pass.remainingBackoff(wanted, Instant.now()))
+        host.byTimer()
+            ? last.flatMap(pass -> pass.remainingBackoff(wanted, now()))
             : Optional.empty();
     if (wait.isPresent()) {
       return waiting(last.orElseThrow(), wait.get());
@@ -61,10 +94,10 @@ record ImageFollowUpdater(
     try {
       // Check the hypervisor platform in each manual run, and in the systemd timer's first run,
       // because systemd uses another environment and other limits.
-      if (!byTimer || last.filter(LastFollowResult::byTimer).isEmpty()) {
+      if (!host.byTimer() || last.filter(LastFollowResult::byTimer).isEmpty()) {
         platform.check();
       }
-      pass.run(region, seen);
+      pass.run(cluster, seen);
     } catch (OutdatedVersionException e) {
       // The site has served an outdated version. Always report that to the head office, because it
       // may be a rollback attack.
@@ -75,9 +108,8 @@ record ImageFollowUpdater(
       // Report the failure to the head office, unless the options differ from the installed
       // timer's, or this first run may just have a typo: a report would register the host there.
       // A failure of a pilot version always counts, because it must hold the release.
-      boolean hasTimer = SystemdFollowTimers.has(cache.entry());
-      if (hasTimer
-          ? SystemdFollowTimers.repeats(cache.entry())
+      if (host.hasTimer()
+          ? host.matchesTimer()
           : last.isPresent()
               || pass.hasTriedPilotVersion()
               || e instanceof InsufficientSpaceException
@@ -114,7 +146,7 @@ record ImageFollowUpdater(
    */
   private HostReport waiting(LastFollowResult last, Duration wait)
       throws InterruptedException, CommandFailure {
-    last.saveAndReport(cache.directory(), region.sites(), notes);
+    last.saveAndReport(cache.directory(), cluster, now(), notes);
     if (last.report().error().isEmpty()) {
       return last.report();
     }
@@ -130,25 +162,39 @@ record ImageFollowUpdater(
       Optional<String> wanted,
       TemplateReconciler pass,
       Optional<String> error)
-      throws IOException, InterruptedException {
-    HostReport report = report(cache.entry(), pass.version(), error);
+      throws InterruptedException {
+    HostReport report = host.report(cache.entry(), pass.version(), error);
     LastFollowResult.after(
-            last, report, Instant.now(), wanted, error.isPresent() || pass.wasRefused(), byTimer)
-        .saveAndReport(cache.directory(), region.sites(), notes);
+            last, report, now(), wanted, error.isPresent() || pass.wasRefused(), host.byTimer())
+        .saveAndReport(cache.directory(), cluster, now(), notes);
     return report;
   }
 
-  static HostReport report(
-      ImageFollowConfig entry, Optional<Integer> version, Optional<String> error)
-      throws IOException {
-    return new HostReport(
-        entry.image(),
-        entry.region(),
-        thisHost(),
-        entry.id(),
-        SystemdFollowTimers.has(entry),
-        version,
-        error,
-        Optional.of(ProgramRelease.CURRENT));
+  private Instant now() {
+    return host.clock().instant();
+  }
+
+  /**
+   * Returns a change token for the latest version, like an ETag. The token changes with each
+   * release, rollback and new signature. Empty if the site offers no version.
+   */
+  private Optional<String> wanted() throws InterruptedException {
+    try {
+      SiteImage latest = cluster.catalog().find(cache.entry().image());
+      return latest
+          .history()
+          .map(
+              history ->
+                  ApiJson.line(
+                      List.of(
+                          latest.image().version(),
+                          latest.image().digest(),
+                          history.stamp(),
+                          latest.image().signatures().orElse(List.of()).stream()
+                              .map(SignatureJson::signer)
+                              .toList())));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 }
