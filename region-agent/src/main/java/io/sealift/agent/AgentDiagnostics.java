@@ -17,11 +17,10 @@ import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.runtime.file.DataFormat;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -51,14 +50,20 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   private final RegionAgentSettings settings;
   private final AgentLifecycleStatus status;
   private final AgentHealthChecks checks;
+  private final AgentEnvironment environment;
   private final DiagnosticStateStore notebook;
   private final DiagnosisSender sender;
-  private final Worker steps = SystemRuntime.INSTANCE.worker("diagnosis");
-  private final Worker saves = SystemRuntime.INSTANCE.worker("notes");
+  private final Worker steps;
+  private final Worker saves;
   private volatile Optional<AgentComponents> opened = Optional.empty();
   private volatile Optional<String> failure = Optional.empty();
 
-  AgentDiagnostics(RegionAgentSettings settings, AgentLifecycleStatus status) {
+  AgentDiagnostics(
+      RegionAgentSettings settings, AgentEnvironment environment, AgentLifecycleStatus status) {
+    RoleRuntime runtime = environment.runtime();
+    this.environment = environment;
+    this.steps = runtime.worker("diagnosis");
+    this.saves = runtime.worker("notes");
     this.settings = settings;
     this.status = status;
     this.checks = new AgentHealthChecks(settings);
@@ -68,14 +73,14 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
             checks.notesFile(),
             RecentLogBuffer.OF_PROCESS,
             () -> checks.registerSecrets(redaction),
-            Clock.systemUTC());
+            runtime);
     this.sender =
         new DiagnosisSender(
             new QualifiedAgentId(settings.region(), settings.agentId()), this, notebook);
   }
 
   void start() {
-    InstantSource steady = SystemRuntime.INSTANCE.monotonic();
+    InstantSource steady = environment.runtime().monotonic();
     Instant late = steady.instant().plus(START);
     steps.repeat(
         STEP,
@@ -152,7 +157,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
     list.add(
         checks.readiness(
             failure.or(opened.map(AgentComponents::whyNotReady).orElse(status::whyNotReady))));
-    checks.startMachineChecks(list);
+    environment.probes().startMachineChecks(list, environment.runtime().instant());
     list.add(MachineChecks.clock(opened.flatMap(parts -> parts.time().clockOffset())));
     return list.results();
   }
@@ -160,7 +165,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   @Override
   public List<CheckResult> checkNetwork() throws InterruptedException {
     CheckRunner list = new CheckRunner();
-    checks.startNetworkChecks(list, opened.map(this::sources).orElse(List.of()));
+    environment.probes().startNetworkChecks(list, opened.map(this::sources).orElse(List.of()));
     return list.results();
   }
 
@@ -175,7 +180,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
     if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) {
       return false;
     }
-    try (KafkaReporter own = new KafkaReporter(settings.kafka(), settings.region())) {
+    try (KafkaReporter own = environment.reporter(settings)) {
       return own.deliver(report);
     }
   }
@@ -216,5 +221,9 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
     }
     notebook.change(notes -> notes.withHasEnded(true));
     notebook.save();
+  }
+
+  AgentLifecycleStatus status() {
+    return status;
   }
 }

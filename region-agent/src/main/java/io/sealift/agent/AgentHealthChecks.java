@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.agent.diagnosis.MachineProbes;
 import io.sealift.agent.kms.vault.VaultSettings;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.net.dial.ProxySettings;
@@ -21,7 +22,7 @@ import java.util.Optional;
  * Health checks for an agent's configured disks, certificates and network. Both {@code sealift
  * doctor} and the agent itself run them.
  */
-public record AgentHealthChecks(RegionAgentSettings settings) {
+public record AgentHealthChecks(RegionAgentSettings settings) implements MachineProbes {
   /**
    * Returns the file for the agent's diagnostic state. It is next to the audit log, because that
    * directory belongs to this machine alone and survives the loss of the store.
@@ -46,7 +47,8 @@ public record AgentHealthChecks(RegionAgentSettings settings) {
    * Starts a disk check for each of the agent's {@link #directories}, and a check of its Kafka
    * client certificate. Used by the agent itself.
    */
-  void startMachineChecks(CheckRunner list) {
+  @Override
+  public void startMachineChecks(CheckRunner list, Instant now) {
     directories()
         .forEach(
             (directory, reserve) ->
@@ -55,12 +57,11 @@ public record AgentHealthChecks(RegionAgentSettings settings) {
         .kafka()
         .clientCertificate()
         .ifPresent(
-            file ->
-                list.start(
-                    "certificate", file, () -> MachineChecks.certificate(file, Instant.now())));
+            file -> list.start("certificate", file, () -> MachineChecks.certificate(file, now)));
   }
 
   /** Starts the checks of Kafka, and then of the agents that the site fetches from. */
+  @Override
   public void startNetworkChecks(CheckRunner list, List<NetworkChecks.AgentAddress> sources) {
     list.startAll(
         "port",

@@ -105,7 +105,7 @@ final class AgentServices implements AutoCloseable {
   private final CipherSelfTest selfTest = CipherSelfTest.run();
   private final BlockClient blockClient;
   private final InboundLinks links;
-  private final DataKeyCache<SourceSnapshot> grantedKeys = new DataKeyCache<>(steady);
+  private final DataKeyCache<SourceSnapshot> grantedKeys;
   private final CachingKeyWrapper keys;
 
   private final AttemptRunner runner;
@@ -138,7 +138,8 @@ final class AgentServices implements AutoCloseable {
     this.memory = TransferMemoryBudget.ofProcess(settings.limits().slots());
     this.storeLock = AgentIdLock.acquire(settings.storeDirectory(), settings.agentId());
 
-    this.keys = new CachingKeyWrapper(kms, kms, steady);
+    this.keys = new CachingKeyWrapper(kms, kms, environment.runtime());
+    this.grantedKeys = new DataKeyCache<>(environment.runtime());
     this.links = new InboundLinks(memory);
     this.admission = new StoreAcceptanceTracker(settings.region(), opened.marker().identity());
     this.store = opened.store();

@@ -2,13 +2,14 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.backup.SiteBackupService;
+import io.sealift.agent.intake.AgentKafka;
 import io.sealift.agent.intake.AgentRegistryUpdater;
 import io.sealift.agent.intake.CertificateRenewal;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.intake.Heartbeat;
 import io.sealift.agent.intake.KafkaReporter;
-import io.sealift.agent.intake.ShareGroup;
 import io.sealift.agent.intake.TaskConsumer;
+import io.sealift.agent.intake.TaskRecordDecoder;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.RegionKeyRing;
@@ -20,12 +21,8 @@ import io.sealift.agent.store.file.AgentIdLock;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaPathProbe;
-import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.RecordHandler;
-import io.sealift.net.kafka.TopicMonitor;
-import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.TopicSubscription;
 import io.sealift.net.kafka.Topics;
 import io.sealift.operations.backup.PinnedRecoveryKey;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -34,19 +31,18 @@ import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.tls.ReloadingCertificate;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +56,8 @@ final class ClusterSession {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CHECK = Duration.ofSeconds(1);
 
+  private final RoleRuntime runtime;
+  private final AgentKafka kafka;
   private final RegionAgentSettings settings;
   private final LocalServices site;
   private final AgentServices services;
@@ -67,24 +65,26 @@ final class ClusterSession {
   private final AgentLifecycleStatus status;
   private final KafkaHealth health;
 
-  private final List<TopicReader> readers = new CopyOnWriteArrayList<>();
+  private final List<TopicSubscription> readers = new CopyOnWriteArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
   private final RegionMembership membership;
   private final LinkProbeScheduler probes;
   private final SiteBackupService backups;
   private final Optional<CertificateRenewal> renewal;
-  private final Worker joining = SystemRuntime.INSTANCE.worker("join");
-  private final Worker checks = SystemRuntime.INSTANCE.worker("membership");
-  private final Worker address = SystemRuntime.INSTANCE.worker("own-address");
-  private final Worker damage = SystemRuntime.INSTANCE.worker("damage-reports");
-  private @Nullable TopicMonitor watch;
+  private final Worker joining;
+  private final Worker checks;
+  private final Worker address;
+  private final Worker damage;
+  private final Lock lifecycle = new ReentrantLock();
+  private Runnable stopMonitor = () -> {};
   private boolean hasLeft;
   private volatile boolean hasReachedKafka;
   volatile Consumer<ViewMessage> observer = message -> {};
 
   /** The agent's components that work without Kafka. {@link RegionAgent} closes them. */
   record LocalServices(
+      AgentEnvironment environment,
       AgentServices services,
       StoreRegistration entry,
       RegionKeyRing keyRing,
@@ -101,6 +101,12 @@ final class ClusterSession {
       Optional<ReloadingCertificate> certificate,
       AgentLifecycleStatus status,
       MeterRegistry meters) {
+    this.runtime = site.environment().runtime();
+    this.kafka = site.environment().kafka();
+    this.joining = runtime.worker("join");
+    this.checks = runtime.worker("membership");
+    this.address = runtime.worker("own-address");
+    this.damage = runtime.worker("damage-reports");
     this.settings = settings;
     this.site = site;
     this.services = site.services();
@@ -110,8 +116,8 @@ final class ClusterSession {
 
     this.tasks =
         new TaskConsumer(
-            settings.kafka(),
-            new ShareGroup(settings.region()),
+            kafka,
+            runtime,
             services.runner()::run,
             new TaskConsumer.Capacity(
                 services.slots(),
@@ -121,7 +127,7 @@ final class ClusterSession {
                 services.runner().running()::hangsAt,
                 reporter.idleState()),
             health,
-            meters);
+            new TaskRecordDecoder(settings.region(), meters, runtime));
     services.tickets().onUse(reporter.idleState()::wake);
     QualifiedAgentId name = new QualifiedAgentId(settings.region(), settings.agentId());
     this.probes = services.linkProbes(name);
@@ -131,16 +137,16 @@ final class ClusterSession {
             site.keyRing(),
             PinnedRecoveryKey.besideRing(settings.keys().directory()),
             reporter::reportBackups,
-            Clock.systemUTC(),
+            runtime,
             site.time()::lowerBound);
-    this.renewal =
-        certificate.map(own -> new CertificateRenewal(name, own, reporter, Clock.systemUTC()));
+    this.renewal = certificate.map(own -> new CertificateRenewal(name, own, reporter, runtime));
     this.heartbeat =
         new Heartbeat(
             name,
             reporter,
             services.runner().running(),
-            () -> registration().withSeen(site.hosts().servedPosition()));
+            () -> registration().withSeen(site.hosts().servedPosition()),
+            runtime);
     String machine = AgentIdLock.machine(settings.storeDirectory(), settings.agentId());
     this.membership =
         new RegionMembership(name, services.sources(), registration().storeStatus(), machine);
@@ -158,8 +164,13 @@ final class ClusterSession {
     joining.once(
         () -> {
           try {
-            new ShareGroup(settings.region()).configure(settings.kafka(), status::waiting);
-            join();
+            kafka.awaitAccess(status::waiting);
+            lock();
+            try {
+              join();
+            } finally {
+              lifecycle.unlock();
+            }
           } catch (StoreException | KmsException | RuntimeException | Error e) {
 
             status.failure().complete(String.valueOf(e.getMessage()));
@@ -168,7 +179,7 @@ final class ClusterSession {
         });
   }
 
-  private synchronized void join() throws StoreException, KmsException, InterruptedException {
+  private void join() throws StoreException, KmsException, InterruptedException {
     if (hasLeft) {
       return;
     }
@@ -181,18 +192,7 @@ final class ClusterSession {
     awaitRegion();
     membership.requireRoom();
     RegionId region = settings.region();
-    watch =
-        TopicMonitor.start(
-            settings.kafka(),
-            health,
-            Principals.agent(region),
-            () -> Set.of(region),
-            topic -> {
-              readers.forEach(reader -> reader.recreated(topic));
-              tasks.onTopicRecreated(topic);
-              reporter.idleState().wake();
-            });
-    watch.restWhen(reporter.idleState()::isResting);
+    stopMonitor = kafka.monitor(health, reporter.idleState()::isResting, this::recreated);
     // Renew first, or the certificate could expire while later steps wait months for an upgrade.
     renewal.ifPresent(CertificateRenewal::start);
     if (services.admission().verdict() == StoreAcceptanceTracker.Verdict.UNKNOWN) {
@@ -201,7 +201,7 @@ final class ClusterSession {
     site.entry().await(services.admission(), status::waiting);
     // Read views first: a clone with a duplicate agent id blocks in awaitId, but needs revocations.
     read(Topics.views(region), site.hosts().listener(peers.andThen(this::heard)));
-    membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);
+    membership.awaitId(runtime, services.endpoints()::own, reporter::claim, status::waiting);
     awaitRingDirective();
     site.knownKeys().holdBack(false);
     site.keyRingWatch().start();
@@ -214,7 +214,7 @@ final class ClusterSession {
     checks.repeat(CHECK, CHECK, this::checkMembership);
     tasks.start();
     services.startHousekeeping(this::storeLost);
-    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY);
+    for (RetryLoop retries = new RetryLoop(runtime, Backoff.NEARBY);
         site.hosts().awaitsCoordinator(); ) {
       retries.pause();
     }
@@ -225,6 +225,14 @@ final class ClusterSession {
         .addKeyValue("management", services.managementEndpoint())
         .log("region agent ready");
     status.tookTasks();
+  }
+
+  private void recreated(String topic) {
+    readers.forEach(reader -> reader.recreated(topic));
+    if (topic.equals(Topics.copyTasks(settings.region()))) {
+      tasks.onTopicRecreated();
+    }
+    reporter.idleState().wake();
   }
 
   boolean isCutOff() {
@@ -255,7 +263,7 @@ final class ClusterSession {
                 services.admission(),
                 site.knownKeys(),
                 site.time(),
-                Clock.systemUTC())
+                runtime)
             .observedBy(message -> renewal.ifPresent(own -> own.onDirective(message)));
     AgentRegistryUpdater addresses = services.addressListener(directives);
     checks.repeat(AgentRegistryUpdater.REFRESH, AgentRegistryUpdater.REFRESH, addresses::refresh);
@@ -271,8 +279,7 @@ final class ClusterSession {
 
   /** Starts to read the topic, and returns when the handler has received all existing records. */
   private void read(String topic, RecordHandler handler) throws InterruptedException {
-    KafkaSettings kafka = settings.kafka().withLongFetches();
-    var reader = TopicReader.fromBeginning(kafka, List.of(topic), health, handler);
+    var reader = site.environment().topics().read(topic, handler);
     readers.add(reader);
     while (true) {
       try {
@@ -280,9 +287,7 @@ final class ClusterSession {
         return;
       } catch (TimeoutException e) {
         status.waiting(
-            KafkaPathProbe.hiddenFault(kafka)
-                .or(health::problem)
-                .orElse("Kafka does not deliver its topics"));
+            kafka.hiddenFault().or(health::problem).orElse("Kafka does not deliver its topics"));
       }
     }
   }
@@ -292,8 +297,7 @@ final class ClusterSession {
     if (membership.isRemoved()) {
       reportRemoval();
     }
-    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST);
-        membership.isRemoved(); ) {
+    for (RetryLoop retries = new RetryLoop(runtime, Backoff.REQUEST); membership.isRemoved(); ) {
       retries.pause();
     }
   }
@@ -305,7 +309,7 @@ final class ClusterSession {
   private void awaitRingDirective() throws InterruptedException {
     KeyDirectiveTracker keys = site.knownKeys();
     keys.ringNeedsUpgrade().ifPresent(status::waiting);
-    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST);
+    for (RetryLoop retries = new RetryLoop(runtime, Backoff.REQUEST);
         keys.ringNeedsUpgrade().isPresent(); ) {
       retries.pause();
     }
@@ -369,7 +373,8 @@ final class ClusterSession {
   void leave(Duration grace) {
     // Interrupt the thread that joins the cluster first, because it may hold this object's lock.
     joining.close();
-    synchronized (this) {
+    lock();
+    try {
       if (hasLeft) {
         return;
       }
@@ -387,15 +392,30 @@ final class ClusterSession {
       damage.close();
       // Unregister only now, because other agents refuse requests from an unregistered agent.
       heartbeat.close();
-      if (watch != null) {
-        watch.close();
+      stopMonitor.run();
+    } finally {
+      lifecycle.unlock();
+    }
+  }
+
+  /** Waits until no other thread joins or leaves. An interrupt does not end the wait. */
+  private void lock() {
+    boolean isInterrupted = false;
+    while (!lifecycle.tryLock()) {
+      try {
+        runtime.sleep(Duration.ofMillis(10));
+      } catch (InterruptedException e) {
+        isInterrupted = true;
       }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
   /** Closes the Kafka clients that {@link #leave} left open for other agents' last transfers. */
   void disconnect() {
-    readers.forEach(TopicReader::close);
+    readers.forEach(TopicSubscription::close);
     renewal.ifPresent(CertificateRenewal::close);
     reporter.close();
     checks.close();

@@ -5,7 +5,6 @@ import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.FailureCode;
-import io.sealift.model.RandomIdSource;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.KeyRingDifferences;
@@ -13,7 +12,7 @@ import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,12 +45,13 @@ final class KeyRingMonitor implements AutoCloseable {
    */
   private static final int QUIET_CHECKS = 15;
 
+  private final RoleRuntime runtime;
   private final RegionAgentSettings settings;
   private final RegionKeyRing ring;
   private final KeyDirectiveTracker known;
   private final Consumer<KeyRingChecked> reporter;
   private final BooleanSupplier storeIsEmpty;
-  private final Worker timer = SystemRuntime.INSTANCE.worker("key-ring");
+  private final Worker timer;
   private Optional<String> logged = Optional.empty();
   private @Nullable KeyRingChecked reported;
   private long checks;
@@ -62,7 +62,10 @@ final class KeyRingMonitor implements AutoCloseable {
       RegionKeyRing ring,
       KeyDirectiveTracker known,
       Consumer<KeyRingChecked> reporter,
-      BooleanSupplier storeIsEmpty) {
+      BooleanSupplier storeIsEmpty,
+      RoleRuntime runtime) {
+    this.runtime = runtime;
+    this.timer = runtime.worker("key-ring");
     this.settings = settings;
     this.ring = ring;
     this.known = known;
@@ -88,15 +91,13 @@ final class KeyRingMonitor implements AutoCloseable {
       if (decided) {
         break;
       }
-      known.awaitRing(OFFER_INTERVAL);
+      boolean unused = runtime.awaitDone(known.ringDecision(), OFFER_INTERVAL);
     }
     timer.repeat(PERIOD, PERIOD, this::watch);
   }
 
   private KeyRingChecked checkWithRetries() throws InterruptedException {
-    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.KEY_SERVICE);
-        ;
-        retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(runtime, Backoff.KEY_SERVICE); ; retries.pause()) {
       try {
         KeyRingChecked report = check(true);
         note(Optional.empty());
@@ -199,7 +200,7 @@ final class KeyRingMonitor implements AutoCloseable {
         ring.migrateToBucket();
       }
       if (!ring.exists() && mayCreate(accepted)) {
-        ring.create(new RandomIdSource());
+        ring.create(runtime.ids());
       }
       if (ring.exists()) {
         KeyRingDifferences findings = ring.check();

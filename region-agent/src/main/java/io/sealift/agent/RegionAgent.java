@@ -16,11 +16,11 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.AgentIdLock;
 import io.sealift.blocks.transfer.NativeLibraries;
 import io.sealift.model.QualifiedAgentId;
-import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
@@ -28,13 +28,11 @@ import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -50,8 +48,9 @@ public final class RegionAgent implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionAgent.class);
   private static final Duration OFFLINE_STOP = Duration.ofSeconds(3);
 
-  private final CoordinatorTimeEstimator time =
-      new CoordinatorTimeEstimator(Clock.systemUTC(), SystemRuntime.INSTANCE.monotonic());
+  private final CoordinatorTimeEstimator time;
+  private final AgentEnvironment environment;
+  private final RoleRuntime runtime;
   private final Duration stopGrace;
   private final AgentLifecycleStatus status;
   private final AuditTrail audit;
@@ -70,25 +69,26 @@ public final class RegionAgent implements AutoCloseable {
       RoleMetricsRegistry telemetry,
       AuditTrail audit,
       UnaryOperator<Reporter> reports,
-      AgentLifecycleStatus status,
+      AgentEnvironment environment,
       AgentDiagnostics doctor)
       throws StoreException, IOException {
-    Clock clock = Clock.systemUTC();
+    this.environment = environment;
+    this.runtime = environment.runtime();
+    this.time = new CoordinatorTimeEstimator(runtime, runtime.monotonic());
     Optional<ReloadingCertificate> certificate =
         ReloadingCertificate.open(
             settings.kafka().clientCertificate(), CertificateFiles.IGNORE_EXPIRY);
     certificate.ifPresent(
         own ->
             CertificateGauges.register(
-                telemetry.registry(), "kafka-client", clock, own::expiresAt));
+                telemetry.registry(), "kafka-client", runtime, own::expiresAt));
     this.audit = audit;
-    this.status = status;
+    this.status = doctor.status();
     this.stopGrace = settings.limits().stopGrace();
 
-    this.reporter =
-        new KafkaReporter(settings.kafka(), settings.region(), settings.limits().restAfter());
+    this.reporter = environment.reporter(settings);
     try {
-      this.entry = new StoreRegistration(settings, reporter, telemetry.registry());
+      this.entry = new StoreRegistration(settings, environment, reporter, telemetry.registry());
     } catch (StoreException e) {
       reporter.close();
       throw e;
@@ -97,25 +97,27 @@ public final class RegionAgent implements AutoCloseable {
     this.keyRing =
         new RegionKeyRing(
             new KeyRingLocator(
-                settings.keys(),
-                entry.location()::sharedFiles,
-                telemetry.registry(),
-                SystemRuntime.INSTANCE.monotonic()),
+                settings.keys(), entry.location()::sharedFiles, environment.masterKey(), runtime),
             knownKeys,
             time::latest,
             time::lowerBound,
             new SecureRandom());
     this.keyRingWatch =
-        new KeyRingMonitor(settings, keyRing, knownKeys, reporter::sendBestEffort, entry::isEmpty);
+        new KeyRingMonitor(
+            settings, keyRing, knownKeys, reporter::sendBestEffort, entry::isEmpty, runtime);
 
-    HostAuthorizer access =
-        new HostAuthorizer(settings.region(), time, SystemRuntime.INSTANCE.monotonic());
+    HostAuthorizer access = new HostAuthorizer(settings.region(), time, runtime.monotonic());
     access.cutOffWhen(status.health()::isUnreachable);
     Reporter ofWork = reports.apply(new RebuildEvidenceReporter(reporter, access));
     this.services = servicesOrClose(settings, telemetry, ofWork, access);
     this.hosts =
         new SiteViewService(
-            stateOwner(settings), access, keyRing.keyService(), knownKeys, reporter::report);
+            stateOwner(settings),
+            access,
+            keyRing.keyService(),
+            knownKeys,
+            reporter::report,
+            runtime);
     if (services.slots() < settings.limits().slots()) {
       LOGGER
           .atWarn()
@@ -124,7 +126,7 @@ public final class RegionAgent implements AutoCloseable {
     }
     var site =
         new ClusterSession.LocalServices(
-            services, entry, keyRing, keyRingWatch, knownKeys, time, hosts);
+            environment, services, entry, keyRing, keyRingWatch, knownKeys, time, hosts);
     this.session =
         new ClusterSession(settings, site, reporter, certificate, status, telemetry.registry());
     this.doctor = doctor;
@@ -148,12 +150,7 @@ public final class RegionAgent implements AutoCloseable {
               kms, reports, new HostApiHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
           new AgentServices(
-              settings,
-              AgentEnvironment.system(settings, telemetry),
-              entry.opened(),
-              parts,
-              telemetry,
-              this::whyNotReady);
+              settings, environment, entry.opened(), parts, telemetry, this::whyNotReady);
       made = true;
       return wired;
     } finally {
@@ -178,7 +175,7 @@ public final class RegionAgent implements AutoCloseable {
         settings.region(),
         audit,
         telemetry.registry(),
-        delay -> TimeUnit.NANOSECONDS.sleep(delay.toNanos()));
+        calls -> runtime.sleep(Backoff.KEY_SERVICE.withJitter(calls, runtime.random())));
   }
 
   /**
@@ -205,34 +202,28 @@ public final class RegionAgent implements AutoCloseable {
   public static RegionAgent start(
       RegionAgentSettings settings, RoleMetricsRegistry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
-    var status =
-        new AgentLifecycleStatus(
-            new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE), line -> {}, line -> {});
-    return start(
-        settings,
-        telemetry,
-        reports,
-        status,
-        status.joined(),
-        new AgentDiagnostics(settings, status));
+    var environment = AgentEnvironment.system(settings, telemetry);
+    var status = new AgentLifecycleStatus(environment.health(), line -> {}, line -> {});
+    var doctor = new AgentDiagnostics(settings, environment, status);
+    return start(settings, telemetry, reports, environment, status.joined(), doctor);
   }
 
   private static RegionAgent start(
       RegionAgentSettings settings,
       RoleMetricsRegistry telemetry,
       UnaryOperator<Reporter> reports,
-      AgentLifecycleStatus status,
+      AgentEnvironment environment,
       CompletableFuture<?> started,
       AgentDiagnostics doctor)
       throws StoreException, KmsException, IOException {
     NativeLibraries.load();
-    telemetry.tagAll("region", settings.region().value());
+
     AuditTrail audit =
         AuditTrail.open(
             settings.audit(),
             settings.agentId().value(),
             telemetry.registry(),
-            SystemRuntime.INSTANCE);
+            environment.runtime());
     doctor.start();
     Runnable cleanUp =
         () -> {
@@ -240,7 +231,7 @@ public final class RegionAgent implements AutoCloseable {
           audit.close();
         };
     try {
-      RegionAgent agent = new RegionAgent(settings, telemetry, audit, reports, status, doctor);
+      RegionAgent agent = new RegionAgent(settings, telemetry, audit, reports, environment, doctor);
       cleanUp = agent::close;
       agent.run(started);
       cleanUp = () -> {};
@@ -268,14 +259,24 @@ public final class RegionAgent implements AutoCloseable {
       Consumer<String> waits,
       Consumer<String> serves)
       throws StoreException, KmsException, IOException {
-    var status =
-        new AgentLifecycleStatus(
-            new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE), waits, serves);
+    return startIn(
+        AgentEnvironment.system(settings, telemetry), settings, telemetry, waits, serves);
+  }
+
+  /** Like {@link #startAllowingOffline}, in the given environment. */
+  public static RegionAgent startIn(
+      AgentEnvironment environment,
+      RegionAgentSettings settings,
+      RoleMetricsRegistry telemetry,
+      Consumer<String> waits,
+      Consumer<String> serves)
+      throws StoreException, KmsException, IOException {
+    var status = new AgentLifecycleStatus(environment.health(), waits, serves);
     status.waiting("opening the store and the key ring");
     var started = CompletableFuture.anyOf(status.joined(), status.servesAlone());
-    var doctor = new AgentDiagnostics(settings, status);
+    var doctor = new AgentDiagnostics(settings, environment, status);
     try {
-      return start(settings, telemetry, UnaryOperator.identity(), status, started, doctor);
+      return start(settings, telemetry, UnaryOperator.identity(), environment, started, doctor);
     } catch (StoreException | KmsException | IOException | IllegalStateException e) {
       doctor.couldNotStart(e);
       throw e;
@@ -290,6 +291,9 @@ public final class RegionAgent implements AutoCloseable {
         status.resumed(!hosts.awaitsCoordinator());
       }
       session.start();
+      while (!started.isDone()) {
+        boolean unused = runtime.awaitDone(started, Duration.ofMinutes(1));
+      }
       started.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -353,9 +357,9 @@ public final class RegionAgent implements AutoCloseable {
     if (status.health().isUnreachable()) {
       leaveOffline();
     } else {
-      long deadline = System.nanoTime() + stopGrace.toNanos();
+      long deadline = runtime.nanoTime() + stopGrace.toNanos();
       session.leave(stopGrace);
-      services.drain(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+      services.drain(Duration.ofNanos(Math.max(0, deadline - runtime.nanoTime())));
       session.disconnect();
     }
     hosts.close();
@@ -370,14 +374,20 @@ public final class RegionAgent implements AutoCloseable {
    * report. Closing has a timeout, because Kafka's clients may hang in a DNS lookup.
    */
   private void leaveOffline() {
-    CompletableFuture.runAsync(
+    var left =
+        CompletableFuture.runAsync(
             () -> {
               reporter.abort();
               session.leave(Duration.ZERO);
               session.disconnect();
             },
-            work -> new Thread(work, "leave").start())
-        .completeOnTimeout(null, OFFLINE_STOP.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+            runtime.threads("leave"));
+    try {
+      if (runtime.awaitDone(left, OFFLINE_STOP)) {
+        left.join();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

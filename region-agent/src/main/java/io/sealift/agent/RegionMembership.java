@@ -11,8 +11,10 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage.ClaimAnswered;
+import io.sealift.runtime.schedule.Time;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +35,8 @@ final class RegionMembership {
   private final Optional<String> singleAgentReason;
   private final String machine;
   private boolean isGranted;
-  private Optional<Endpoint> heldAt = Optional.empty();
+  private volatile Optional<Endpoint> heldAt = Optional.empty();
+  private volatile CompletableFuture<Boolean> answered = new CompletableFuture<>();
 
   RegionMembership(
       QualifiedAgentId own, SourceAgentSelector sources, StoreStatus store, String machine) {
@@ -47,7 +50,7 @@ final class RegionMembership {
     if (answer.machine().equals(machine)) {
       heldAt = answer.heldAt();
       isGranted = heldAt.isEmpty();
-      notifyAll();
+      answered.complete(true);
     } else if (answer.agentId().equals(own.agentId()) && answer.heldAt().isEmpty()) {
       isGranted = false;
     }
@@ -65,16 +68,17 @@ final class RegionMembership {
    * Asks the coordinators repeatedly to assign the agent's id to this machine, and returns when
    * they have. The assignment survives a restart of the agent.
    */
-  synchronized void awaitId(
-      Supplier<Endpoint> address, Consumer<IdClaimed> claims, Consumer<String> waits)
+  void awaitId(
+      Time time, Supplier<Endpoint> address, Consumer<IdClaimed> claims, Consumer<String> waits)
       throws InterruptedException {
     boolean hasWarned = false;
-    for (int tries = 0; !isGranted; tries++) {
-      if (heldAt.isPresent()) {
+    for (int tries = 0; !hasId(); tries++) {
+      Optional<Endpoint> holder = heldAt;
+      if (holder.isPresent()) {
         String reason =
             ("this machine is a clone: agent %s runs at %s; stop this machine, or stop that one"
                     + " and reboot this one")
-                .formatted(own.agentId(), heldAt.get());
+                .formatted(own.agentId(), holder.get());
         if (!hasWarned) {
           hasWarned = true;
           LOGGER.atWarn().addKeyValue("reason", reason).log("region agent only serves its hosts");
@@ -83,8 +87,10 @@ final class RegionMembership {
       } else if (tries >= QUIET_CLAIMS) {
         waits.accept("no coordinator has granted the agent's id yet");
       }
-      claims.accept(new IdClaimed(own.agentId(), own.region(), machine, address.get(), heldAt));
-      TimeUnit.SECONDS.timedWait(this, 1);
+      claims.accept(new IdClaimed(own.agentId(), own.region(), machine, address.get(), holder));
+      if (time.awaitDone(answered, Duration.ofSeconds(1))) {
+        answered = new CompletableFuture<>();
+      }
     }
   }
 

@@ -18,9 +18,8 @@ import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -43,6 +42,7 @@ final class StoreRegistration implements AutoCloseable {
    */
   private static final int FOREIGN_OFFERS = 20;
 
+  private final RoleRuntime runtime;
   private final RegionAgentSettings settings;
   private final RegionId region;
   private final KafkaReporter reporter;
@@ -54,8 +54,13 @@ final class StoreRegistration implements AutoCloseable {
    * Checks and opens the store. If the store is unusable, notifies the coordinators and then
    * throws.
    */
-  StoreRegistration(RegionAgentSettings settings, KafkaReporter reporter, MeterRegistry meters)
+  StoreRegistration(
+      RegionAgentSettings settings,
+      AgentEnvironment environment,
+      KafkaReporter reporter,
+      MeterRegistry meters)
       throws StoreException {
+    this.runtime = environment.runtime();
     this.settings = settings;
     this.region = settings.region();
     this.reporter = reporter;
@@ -75,7 +80,7 @@ final class StoreRegistration implements AutoCloseable {
   }
 
   private OpenedStore openWithRetries() throws StoreException {
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+    RetryLoop retries = new RetryLoop(runtime, Backoff.CONNECTION);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
         return OpenedStore.at(location, settings);
@@ -140,9 +145,7 @@ final class StoreRegistration implements AutoCloseable {
     }
     // Retry until the store's marker file records the cluster's id, because no task may start
     // before that. The agent serves its hosts meanwhile.
-    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
-        ;
-        retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(runtime, Backoff.CONNECTION); ; retries.pause()) {
       try {
         marker.recordCluster(admission.identity());
         return;
@@ -163,7 +166,7 @@ final class StoreRegistration implements AutoCloseable {
   }
 
   private void offer(Optional<StoreIdentity> store) {
-    reporter.register(new StoreOffered(settings.agentId(), region, store, Instant.now()));
+    reporter.register(new StoreOffered(settings.agentId(), region, store, runtime.instant()));
   }
 
   private String refusal(Verdict verdict) {

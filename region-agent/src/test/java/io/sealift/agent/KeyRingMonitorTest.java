@@ -12,6 +12,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.operations.audit.AuditSettings;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -54,7 +55,8 @@ class KeyRingMonitorTest {
             Clock.systemUTC(),
             new SecureRandom());
     try (KeyRingMonitor watch =
-        new KeyRingMonitor(settings, ring, known, report -> {}, () -> false)) {
+        new KeyRingMonitor(
+            settings, ring, known, report -> {}, () -> false, SystemRuntime.INSTANCE)) {
       assertThatThrownBy(watch::start)
           .isInstanceOf(KmsException.class)
           .hasMessageStartingWith("there is no key ring in %s".formatted(keyRing));

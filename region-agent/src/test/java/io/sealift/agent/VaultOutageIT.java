@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.kms.ManualTime;
-import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.testing.LoneKms;
 import io.sealift.agent.testing.VaultServer;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.model.FailureCode;
@@ -64,7 +64,7 @@ class VaultOutageIT {
     KeyRingSettings keys = vault.keys(name, root.resolve(name + "-keys"));
     vault.newToken(name);
     return new TestRegion(
-        name, root, new KeyRingLocator(keys, Optional::empty, new SimpleMeterRegistry(), clock));
+        name, root, LoneKms.locator(keys, Optional::empty, new SimpleMeterRegistry(), clock));
   }
 
   private void revoke(String region) throws Exception {

@@ -7,13 +7,13 @@ import io.sealift.app.Sealift;
 import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -123,7 +123,7 @@ class DoctorCommandTest {
             Optional.of(work.resolve("notes-agent-a.json")),
             log,
             SecretRedactor::new,
-            Clock.systemUTC())
+            SystemRuntime.INSTANCE)
         .save();
 
     assertThat(

@@ -35,6 +35,17 @@ public interface Time extends InstantSource {
   <T> T get(CompletableFuture<T> result, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException;
 
+  /** Waits until {@code event} has completed in any way. Returns false after the timeout. */
+  default boolean awaitDone(CompletableFuture<?> event, Duration timeout)
+      throws InterruptedException {
+    try {
+      var unused = get(event, timeout);
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      return event.isDone();
+    }
+  }
+
   /**
    * Returns a clock that never jumps: it starts with the wall clock's time, and continues with the
    * monotonic clock. Use it for waits and validity periods, not for times that people read.

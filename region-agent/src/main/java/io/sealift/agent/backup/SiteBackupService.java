@@ -13,9 +13,8 @@ import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.sealift.protocol.message.AgentMessage.KeyRingSaved;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,13 +40,14 @@ public final class SiteBackupService implements AutoCloseable {
    */
   private static final int QUIET_CHECKS = 30;
 
+  private final RoleRuntime runtime;
   private final QualifiedAgentId agent;
   private final RegionKeyRing ring;
   private final PinnedRecoveryKey pin;
   private final HeadOfficeBackupReceiver held;
   private final Consumer<AgentMessage> reporter;
-  private final InstantSource clock;
-  private final Worker timer = SystemRuntime.INSTANCE.worker("backups");
+
+  private final Worker timer;
 
   // Only the newest pending message of each kind is kept, so a flood of messages cannot fill the
   // memory.
@@ -69,14 +69,16 @@ public final class SiteBackupService implements AutoCloseable {
       RegionKeyRing ring,
       PinnedRecoveryKey pin,
       Consumer<AgentMessage> reporter,
-      InstantSource clock,
+      RoleRuntime runtime,
       InstantSource certain) {
+    this.runtime = runtime;
+    this.timer = runtime.worker("backups");
     this.agent = agent;
     this.ring = ring;
     this.pin = pin;
-    this.held = new HeadOfficeBackupReceiver(new BackupDirectory(pin.directory()), clock, certain);
+    this.held =
+        new HeadOfficeBackupReceiver(new BackupDirectory(pin.directory()), runtime, certain);
     this.reporter = reporter;
-    this.clock = clock;
   }
 
   /**
@@ -123,7 +125,7 @@ public final class SiteBackupService implements AutoCloseable {
         new BackupsChecked(
             agent.agentId(),
             agent.region(),
-            BootId.OWN,
+            runtime.bootId(),
             pinned.map(PublicRecoveryKey::fingerprint),
             copy.map(KeyRingBackupCopy::state),
             held.newest(),
@@ -153,7 +155,7 @@ public final class SiteBackupService implements AutoCloseable {
       if (!pin.follow(keys)) {
         return Optional.empty();
       }
-      byte[] file = copy.sealTo(keys.current(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
+      byte[] file = copy.sealTo(keys.current(), runtime.instant().truncatedTo(ChronoUnit.SECONDS));
       if (file.length > KeyRingSaved.MAX_BYTES) {
         throw new IOException(
             "it needs more than %d KiB; delete unused keys"

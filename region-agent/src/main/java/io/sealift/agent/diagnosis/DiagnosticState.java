@@ -5,7 +5,6 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.OfflinePeriod;
 import io.sealift.protocol.message.OfflinePeriod.Cause;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.StateFile;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
@@ -45,9 +44,9 @@ public record DiagnosticState(
     return StateFile.of(file, DiagnosticState.class).readOrEmpty();
   }
 
-  static DiagnosticState first(Instant now) {
+  static DiagnosticState first(String ownBoot, Instant now) {
     return new DiagnosticState(
-        BootId.OWN,
+        ownBoot,
         ProcessHandle.current().pid(),
         now,
         false,
@@ -66,21 +65,22 @@ public record DiagnosticState(
    * @param isWritable whether the state file can be written. If not, the last process might have
    *     failed to record how it ended, so the downtime's cause is {@code UNKNOWN}
    */
-  DiagnosticState restarted(Instant now, boolean isWritable) {
-    return first(now)
+  DiagnosticState restarted(String ownBoot, Instant now, boolean isWritable) {
+    return first(ownBoot, now)
         .withReportedFailure(reportedFailure)
         .withAnswered(answered)
         .withSources(sources)
         .withAbsences(absences)
         .withLog(log)
-        .away(new OfflinePeriod(isWritable ? cause() : Cause.UNKNOWN, aliveAt, now, failure));
+        .away(
+            new OfflinePeriod(isWritable ? cause(ownBoot) : Cause.UNKNOWN, aliveAt, now, failure));
   }
 
-  private Cause cause() {
+  private Cause cause(String ownBoot) {
     if (failure.isPresent()) {
       return Cause.FAILED;
     }
-    if (bootId.equals(BootId.OWN)) {
+    if (bootId.equals(ownBoot)) {
       return hasEnded ? Cause.STOPPED : Cause.CRASHED;
     }
     return hasEnded ? Cause.SHUT_DOWN : Cause.POWER_LOST;
@@ -108,9 +108,9 @@ public record DiagnosticState(
   }
 
   /** Whether another process still writes this state's file. */
-  boolean belongsToOther() {
+  boolean belongsToOther(String ownBoot) {
     return !hasEnded
-        && bootId.equals(BootId.OWN)
+        && bootId.equals(ownBoot)
         && pid != ProcessHandle.current().pid()
         && ProcessHandle.of(pid).isPresent();
   }

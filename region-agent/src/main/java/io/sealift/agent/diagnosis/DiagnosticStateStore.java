@@ -6,12 +6,12 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ public final class DiagnosticStateStore {
   private final Optional<Path> file;
   private final RecentLogBuffer log;
   private final Supplier<SecretRedactor> secrets;
-  private final InstantSource clock;
+  private final RoleRuntime runtime;
   private final List<UntrustedText> earlierLog;
   private List<String> lines = List.of();
   private DiagnosticState notes;
@@ -40,11 +40,11 @@ public final class DiagnosticStateStore {
       Optional<Path> file,
       RecentLogBuffer log,
       Supplier<SecretRedactor> secrets,
-      InstantSource clock) {
+      RoleRuntime runtime) {
     this.file = file;
     this.log = log;
     this.secrets = secrets;
-    this.clock = clock;
+    this.runtime = runtime;
     boolean isWritable =
         file.map(Directories::of)
             .filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() > 0)
@@ -52,13 +52,13 @@ public final class DiagnosticStateStore {
     Instant now = now();
     this.notes =
         file.flatMap(DiagnosticState::read)
-            .map(last -> last.restarted(now, isWritable))
-            .orElseGet(() -> DiagnosticState.first(now));
+            .map(last -> last.restarted(runtime.bootId(), now, isWritable))
+            .orElseGet(() -> DiagnosticState.first(runtime.bootId(), now));
     this.earlierLog = notes.log();
   }
 
   Instant now() {
-    return clock.instant().truncatedTo(ChronoUnit.SECONDS);
+    return runtime.instant().truncatedTo(ChronoUnit.SECONDS);
   }
 
   SecretRedactor redaction() {
@@ -70,7 +70,9 @@ public final class DiagnosticStateStore {
    * service runs.
    */
   public boolean belongsToOther() {
-    return file.flatMap(DiagnosticState::read).filter(DiagnosticState::belongsToOther).isPresent();
+    return file.flatMap(DiagnosticState::read)
+        .filter(last -> last.belongsToOther(runtime.bootId()))
+        .isPresent();
   }
 
   public synchronized void change(UnaryOperator<DiagnosticState> change) {

@@ -4,7 +4,7 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
@@ -32,7 +32,7 @@ public final class CertificateRenewal implements AutoCloseable {
   private final ReloadingCertificate own;
   private final KafkaReporter reporter;
   private final InstantSource clock;
-  private final Worker timer = SystemRuntime.INSTANCE.worker("certificate-renewal");
+  private final Worker timer;
   private final CertificateExpiryLog warnings = new CertificateExpiryLog();
   private long checks;
   private boolean wasRenewed;
@@ -41,11 +41,12 @@ public final class CertificateRenewal implements AutoCloseable {
       QualifiedAgentId agent,
       ReloadingCertificate own,
       KafkaReporter reporter,
-      InstantSource clock) {
+      RoleRuntime runtime) {
+    this.timer = runtime.worker("certificate-renewal");
     this.agent = agent;
     this.own = own;
     this.reporter = reporter;
-    this.clock = clock;
+    this.clock = runtime;
   }
 
   /**

@@ -4,7 +4,7 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Scheduler;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +24,7 @@ public final class Heartbeat implements AutoCloseable {
   private final KafkaReporter reporter;
   private final RunningAttempts attempts;
   private final Supplier<AgentRegistered> registration;
-  private final Worker timer = SystemRuntime.INSTANCE.worker("heartbeat");
+  private final Worker timer;
 
   private Optional<AgentRegistered> last = Optional.empty();
   private volatile boolean started;
@@ -38,7 +38,9 @@ public final class Heartbeat implements AutoCloseable {
       QualifiedAgentId agent,
       KafkaReporter reporter,
       RunningAttempts attempts,
-      Supplier<AgentRegistered> registration) {
+      Supplier<AgentRegistered> registration,
+      Scheduler runtime) {
+    this.timer = runtime.worker("heartbeat");
     this.agent = agent;
     this.reporter = reporter;
     this.attempts = attempts;

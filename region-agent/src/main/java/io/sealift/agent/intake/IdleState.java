@@ -4,7 +4,7 @@ import io.sealift.protocol.message.AgentMessage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Tracks whether an agent is busy or resting. After two minutes without work or errors, the agent
@@ -21,6 +21,7 @@ public final class IdleState {
   private final Map<String, Object> sent = new HashMap<>();
   private final long busyTicks;
   private long quietTicks;
+  private CompletableFuture<Boolean> woken = CompletableFuture.completedFuture(true);
 
   public IdleState(Duration restAfter) {
     busyTicks = restAfter.dividedBy(TICK);
@@ -28,7 +29,7 @@ public final class IdleState {
 
   public synchronized void wake() {
     quietTicks = 0;
-    notifyAll();
+    woken.complete(true);
   }
 
   public synchronized boolean isResting() {
@@ -55,12 +56,11 @@ public final class IdleState {
     return !report.equals(sent.put(kind, report)) || !isResting();
   }
 
-  /** Waits until the agent stops resting. Returns false if it still rests after the timeout. */
-  synchronized boolean awaitBusy(Duration timeout) throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
-    while (isResting() && end - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+  /** Returns a future that completes as soon as the agent does not rest. */
+  synchronized CompletableFuture<Boolean> busy() {
+    if (isResting() && woken.isDone()) {
+      woken = new CompletableFuture<>();
     }
-    return !isResting();
+    return woken;
   }
 }

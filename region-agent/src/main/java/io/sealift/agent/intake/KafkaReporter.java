@@ -5,8 +5,8 @@ import io.sealift.agent.attempt.Reporter;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.ClockStepSafeKafkaClient;
-import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicWriter;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.AgentMessage;
@@ -14,20 +14,21 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaReporter.class);
   // How long to wait for Kafka's acknowledgement. It exceeds the producer's delivery timeout, so
   // that the producer's own error comes first.
-  private static final long PUBLISH_SECONDS = 45;
+  private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(45);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -55,18 +56,17 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private final String reportsTopic;
   private final String agentsTopic;
 
-  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
-
-  public KafkaReporter(KafkaSettings kafka, RegionId region) {
-    this(kafka, region, IdleState.REST_AFTER);
-  }
+  private final TopicWriter producer;
+  private final Time time;
+  private volatile CompletableFuture<Boolean> damageQueued = new CompletableFuture<>();
 
   /** Creates a reporter for an agent that rests after being idle for {@code restAfter}. */
-  public KafkaReporter(KafkaSettings kafka, RegionId region, Duration restAfter) {
+  public KafkaReporter(TopicClients topics, Time time, RegionId region, Duration restAfter) {
+    this.time = time;
     this.pace = new IdleState(restAfter);
     this.reportsTopic = Topics.reports(region);
     this.agentsTopic = Topics.agents(region);
-    Map<String, Object> properties = kafka.producer();
+    Map<String, Object> properties = new HashMap<>();
 
     // The brokers refuse compressed records from agents.
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
@@ -77,7 +77,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     // triggers a metadata refresh.
     properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
     properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
-    this.producer = ClockStepSafeKafkaClient.lazyProducer(properties);
+    this.producer = topics.writer(properties);
   }
 
   /** Returns the agent's idle state. A report about work, or a failed send, wakes the agent. */
@@ -98,15 +98,20 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     } else if (!damage.contains(message)) {
       // Only queue the damage report: it may come from a host's read, which must not block.
       boolean unused = damage.offer(message);
+      damageQueued.complete(true);
     }
   }
 
   /**
-   * Blocks until a report about a damaged segment is queued, and sends it to Kafka without waiting
-   * for an acknowledgement.
+   * Waits up to a minute for a report about a damaged segment, and sends it to Kafka without
+   * waiting for an acknowledgement.
    */
   public void sendDamage() throws InterruptedException {
-    sendAndForget(record(damage.take()));
+    damageQueued = new CompletableFuture<>();
+    if (damage.isEmpty()) {
+      boolean unused = time.awaitDone(damageQueued, Duration.ofMinutes(1));
+    }
+    Optional.ofNullable(damage.poll()).map(this::record).ifPresent(this::sendAndForget);
   }
 
   @Override
@@ -181,9 +186,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     var record =
         new ProducerRecord<>(agentsTopic, "diagnosis/" + report.agentId(), agents.encode(report));
     try {
-      producer.get().send(record).get(PUBLISH_SECONDS, TimeUnit.SECONDS);
+      var unused = time.get(producer.send(record), PUBLISH_TIMEOUT);
       return true;
-    } catch (ExecutionException | TimeoutException | KafkaException | IllegalStateException e) {
+    } catch (ExecutionException | TimeoutException e) {
       return false;
     }
   }
@@ -220,19 +225,14 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   }
 
   private void sendAndForget(ProducerRecord<String, byte[]> record) {
-    try {
-      var unused =
-          producer.get().send(record, (metadata, problem) -> sent(record.topic(), problem));
-    } catch (KafkaException | IllegalStateException e) {
-      sent(record.topic(), e);
-    }
+    var unused = producer.send(record).whenComplete((at, problem) -> sent(record.topic(), problem));
   }
 
   /**
    * Handles the result of a send. Logs only the first failure in a row, because an outage can last
    * for days.
    */
-  private void sent(String topic, @Nullable Exception problem) {
+  private void sent(String topic, @Nullable Throwable problem) {
     if (problem == null) {
       failingTopics.remove(topic);
       return;
@@ -247,8 +247,8 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private void await(ProducerRecord<String, byte[]> record) throws ReportFailedException {
     pace.wake();
     try {
-      producer.get().send(record).get(PUBLISH_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException | KafkaException | IllegalStateException e) {
+      var unused = time.get(producer.send(record), PUBLISH_TIMEOUT);
+    } catch (ExecutionException | TimeoutException e) {
       throw new ReportFailedException(
           "cannot report to %s: %s".formatted(record.topic(), e.getMessage()), e);
     } catch (InterruptedException e) {

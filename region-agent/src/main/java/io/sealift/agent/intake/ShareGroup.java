@@ -2,15 +2,21 @@ package io.sealift.agent.intake;
 
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AdminFutures;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaPathProbe;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.KafkaStartupWait;
+import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.ShareGroupLimits;
+import io.sealift.net.kafka.TopicMonitor;
 import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -25,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names and configures the Kafka share group (a work queue) from which a region's agents take
- * tasks. The group must be configured on the broker before the first agent joins.
+ * Connects an agent to a real Kafka, and to the share group (a work queue) from which a region's
+ * agents take tasks. The group must be configured on the broker before the first agent joins.
  */
-public record ShareGroup(RegionId region) {
+public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentKafka {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
 
   /**
@@ -59,8 +65,24 @@ public record ShareGroup(RegionId region) {
     return Topics.agentGroup(region);
   }
 
-  String topic() {
-    return Topics.copyTasks(region);
+  @Override
+  public TaskQueue joinQueue() {
+    return new KafkaTaskQueue(kafka, region);
+  }
+
+  @Override
+  public Runnable monitor(
+      KafkaHealth health, BooleanSupplier isResting, Consumer<String> recreated) {
+    var monitor =
+        TopicMonitor.start(
+            kafka, health, Principals.agent(region), () -> Set.of(region), recreated);
+    monitor.restWhen(isResting);
+    return monitor::close;
+  }
+
+  @Override
+  public Optional<String> hiddenFault() {
+    return KafkaPathProbe.hiddenFault(kafka);
   }
 
   /**
@@ -71,7 +93,8 @@ public record ShareGroup(RegionId region) {
    * @param waits receives each new reason for the wait
    * @throws IllegalStateException if the broker refuses a necessary setting
    */
-  public void configure(KafkaSettings kafka, Consumer<String> waits) throws InterruptedException {
+  @Override
+  public void awaitAccess(Consumer<String> waits) throws InterruptedException {
     try {
       new KafkaStartupWait(kafka, waits).until(this::configure);
     } catch (KafkaException e) {

@@ -1,6 +1,5 @@
 package io.sealift.agent.intake;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.model.CopyJobId;
@@ -8,20 +7,20 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.TaskId;
 import io.sealift.model.TraceParent;
 import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.runtime.telemetry.TraceScope;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -59,9 +58,11 @@ public final class TaskConsumer implements AutoCloseable {
   private final TraceParentFactory traces = new TraceParentFactory();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CopySlots places;
-  private final ExecutorService workers;
+  private final RoleRuntime runtime;
+  private final IdleState pace;
+  private final Executor workers;
   private final TaskFetcher fetching;
-  private final Thread fetcher;
+  private volatile CompletableFuture<?> fetcher = CompletableFuture.completedFuture(null);
   private final Predicate<TaskId> hangsAt;
   private final Semaphore stuck = new Semaphore(MOST_STUCK);
 
@@ -89,38 +90,36 @@ public final class TaskConsumer implements AutoCloseable {
       int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, IdleState pace) {}
 
   /**
-   * Creates the consumer. {@link ShareGroup#configure} must have run before {@link #start} is
+   * Creates the consumer. {@link AgentKafka#awaitAccess} must have run before {@link #start} is
    * called.
    */
   public TaskConsumer(
-      KafkaSettings kafka,
-      ShareGroup group,
+      AgentKafka kafka,
+      RoleRuntime runtime,
       TaskRunner work,
       Capacity capacity,
       KafkaHealth health,
-      MeterRegistry meters) {
+      TaskRecordDecoder reader) {
     this.work = work;
     this.slots = capacity.slots();
     this.hangsAt = capacity.hangsAt();
-    this.reader = new TaskRecordDecoder(group.region(), meters);
+    this.reader = reader;
+    this.runtime = runtime;
+    this.pace = capacity.pace();
     this.places =
         new CopySlots(
             capacity.slots() + AHEAD, AgentMessage.LIMITED_BESIDE_SLOTS, capacity.isLimited());
-    AtomicInteger number = new AtomicInteger();
-    this.workers =
-        Executors.newCachedThreadPool(task -> new Thread(task, "slot-" + number.getAndIncrement()));
-    this.fetching =
-        new TaskFetcher(kafka, group, new SlotWorkers(), stopped, health, capacity.pace());
-    this.fetcher = new Thread(fetching, "task-fetcher");
+    this.workers = runtime.threads("slot");
+    this.fetching = new TaskFetcher(kafka, runtime, new SlotWorkers(), stopped, health, pace);
   }
 
   public void start() {
-    fetcher.start();
+    fetcher = CompletableFuture.runAsync(fetching, runtime.threads("task-fetcher"));
   }
 
-  /** Notifies the consumer that a topic was deleted and created again. Returns at once. */
-  public void onTopicRecreated(String topic) {
-    fetching.onTopicRecreated(topic);
+  /** Notifies the consumer that the task topic was deleted and created again. Returns at once. */
+  public void onTopicRecreated() {
+    fetching.onTopicRecreated();
   }
 
   /**
@@ -136,6 +135,7 @@ public final class TaskConsumer implements AutoCloseable {
   /** Takes no more tasks. Running tasks continue. */
   public void stop() {
     stopped.countDown();
+    pace.wake();
   }
 
   /**
@@ -144,17 +144,16 @@ public final class TaskConsumer implements AutoCloseable {
    * @return false if that took longer than {@code timeout}
    */
   public boolean awaitEnd(Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    RetryLoop polls = new RetryLoop(runtime, Backoff.NEARBY, timeout);
     try {
-      fetcher.join(Math.max(1, timeout.toMillis()));
-      if (fetcher.isAlive()) {
+      if (!runtime.awaitDone(fetcher, timeout)) {
         return false;
       }
-      workers.shutdown();
+
       // Wait for the slots to be released, not for the threads to end, because a hung thread may
       // never end.
-      while (places.held() > 0 && deadline - System.nanoTime() > 0) {
-        boolean unused = workers.awaitTermination(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      while (places.held() > 0 && !polls.isOver()) {
+        polls.pause();
       }
       return places.held() == 0;
     } catch (InterruptedException e) {

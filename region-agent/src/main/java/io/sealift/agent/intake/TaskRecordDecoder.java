@@ -9,6 +9,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.telemetry.MetricNames;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -16,15 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads tasks from records, and rejects records that are not a task for this region. */
-final class TaskRecordDecoder {
+public final class TaskRecordDecoder {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskRecordDecoder.class);
   private final JsonMessageCodec<TaskMessage> codec = JsonMessageCodec.lenient(TaskMessage.class);
 
   private final RegionId region;
   private final Counter rejected;
   private final Timer wait;
+  private final InstantSource clock;
 
-  TaskRecordDecoder(RegionId region, MeterRegistry meters) {
+  public TaskRecordDecoder(RegionId region, MeterRegistry meters, InstantSource clock) {
+    this.clock = clock;
     this.region = region;
     this.rejected = meters.counter(MetricNames.ATTEMPT_FAILURES, "code", "UNSUPPORTED");
     this.wait = meters.timer(MetricNames.TASK_WAIT);
@@ -44,8 +47,7 @@ final class TaskRecordDecoder {
         throw new MessageFormatException("task is for another region");
       }
       // Clamp the task's queueing time at 0, as its timestamp is from another machine's clock.
-      wait.record(
-          Math.max(0, System.currentTimeMillis() - record.timestamp()), TimeUnit.MILLISECONDS);
+      wait.record(Math.max(0, clock.millis() - record.timestamp()), TimeUnit.MILLISECONDS);
       return Optional.of(task);
     } catch (MessageFormatException e) {
       rejected.increment();

@@ -5,7 +5,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.message.WrappedKey;
-import java.time.InstantSource;
+import io.sealift.runtime.schedule.Time;
 
 /**
  * Unwraps a data key once for each job, however many segments need it. Outside a job, the key is
@@ -24,7 +24,7 @@ public final class CachingKeyWrapper implements KeyWrapper {
   private final DataKeyCache<CacheKey> cache;
   private final String user;
 
-  public CachingKeyWrapper(KeyWrapper wrapper, KeyCatalog catalog, InstantSource clock) {
+  public CachingKeyWrapper(KeyWrapper wrapper, KeyCatalog catalog, Time clock) {
     this(wrapper, catalog, DataKeyCache.whileUsed(clock), "");
   }
 

@@ -5,13 +5,11 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.FailureException;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +24,7 @@ public final class DataKeyCache<N> implements AutoCloseable {
   private static final int MAX_KEYS = 10_000;
 
   /** How long to wait for another thread that loads the same key, because that load may hang. */
-  private static final int LONGEST_WAIT_SECONDS = 5;
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   /**
    * Loads a data key for the cache. Each call must return its own copy, because the cache wipes the
@@ -41,16 +39,18 @@ public final class DataKeyCache<N> implements AutoCloseable {
   // can check that keys are wiped.
   final AsyncCache<N, DataKey> keys;
 
+  private final Time clock;
+
   /** Creates a cache in which a key expires five minutes after it was loaded. */
-  public DataKeyCache(InstantSource clock) {
+  public DataKeyCache(Time clock) {
     this(clock, Expiry.writing((name, key) -> KEPT));
   }
 
-  private DataKeyCache(InstantSource clock, Expiry<N, DataKey> expiry) {
-    Instant start = clock.instant();
+  private DataKeyCache(Time clock, Expiry<N, DataKey> expiry) {
+    this.clock = clock;
     this.keys =
         Caffeine.newBuilder()
-            .ticker(() -> Duration.between(start, clock.instant()).toNanos())
+            .ticker(clock::nanoTime)
             .maximumSize(MAX_KEYS)
             .expireAfter(expiry)
             .executor(Runnable::run)
@@ -59,7 +59,7 @@ public final class DataKeyCache<N> implements AutoCloseable {
   }
 
   /** Creates a cache in which a key expires five minutes after its last use. */
-  static <N> DataKeyCache<N> whileUsed(InstantSource clock) {
+  static <N> DataKeyCache<N> whileUsed(Time clock) {
     return new DataKeyCache<>(clock, Expiry.accessing((name, key) -> KEPT));
   }
 
@@ -74,10 +74,7 @@ public final class DataKeyCache<N> implements AutoCloseable {
     @Nullable CompletableFuture<DataKey> other = keys.asMap().putIfAbsent(name, own);
     if (other != null) {
       Optional<DataKey> known =
-          other
-              .thenApply(key -> Optional.ofNullable(key).flatMap(DataKey::copy))
-              .completeOnTimeout(Optional.empty(), LONGEST_WAIT_SECONDS, TimeUnit.SECONDS)
-              .join();
+          await(other.thenApply(key -> Optional.ofNullable(key).flatMap(DataKey::copy)));
       return known.isPresent() ? known.get() : renew(name, source);
     }
     try {
@@ -111,5 +108,15 @@ public final class DataKeyCache<N> implements AutoCloseable {
   @Override
   public void close() {
     keys.synchronous().invalidateAll();
+  }
+
+  private Optional<DataKey> await(CompletableFuture<Optional<DataKey>> copy) {
+    try {
+      boolean unused = clock.awaitDone(copy, LONGEST_WAIT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    copy.complete(Optional.empty()); // A key that arrives later is not copied.
+    return copy.join();
   }
 }

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decorates a key service, and encrypts each wrapped data key a second time with an {@link
@@ -57,18 +58,20 @@ public final class DoubleWrappingKms implements Kms {
   private final Kms inner;
   private final ExternalMasterKey outer;
   private final InstantSource clock;
-  private final LoadingCache<CacheKey, CachedWrappedKey> blobs =
-      Caffeine.newBuilder()
-          .maximumSize(MAX_BLOBS)
-          .expireAfterAccess(KEPT)
-          .executor(Runnable::run)
-          .build(name -> new CachedWrappedKey());
+  private final LoadingCache<CacheKey, CachedWrappedKey> blobs;
 
   /** Decorates {@code inner}. The clock must be monotonic. */
   public DoubleWrappingKms(Kms inner, ExternalMasterKey outer, InstantSource clock) {
     this.inner = inner;
     this.outer = outer;
     this.clock = clock;
+    this.blobs =
+        Caffeine.newBuilder()
+            .ticker(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()))
+            .maximumSize(MAX_BLOBS)
+            .expireAfterAccess(KEPT)
+            .executor(Runnable::run)
+            .build(name -> new CachedWrappedKey());
   }
 
   @Override

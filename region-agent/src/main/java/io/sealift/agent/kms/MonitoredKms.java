@@ -19,15 +19,12 @@ import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.WrappedKey;
-import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.telemetry.MetricNames;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +65,7 @@ public final class MonitoredKms implements Kms {
   /** Sleeps before a failed key service call is retried. An interrupt ends the wait early. */
   @FunctionalInterface
   public interface Sleeper {
-    void await(Duration duration) throws InterruptedException;
+    void await(int failedCalls) throws InterruptedException;
   }
 
   private interface Call<T> {
@@ -182,10 +179,7 @@ public final class MonitoredKms implements Kms {
       try {
         return timed(operation, call);
       } catch (KmsException e) {
-        if (!e.code().retryable()
-            || e.isOutage()
-            || made == MAX_CALLS
-            || !waited(Backoff.KEY_SERVICE.after(made).toMillis())) {
+        if (!e.code().retryable() || e.isOutage() || made == MAX_CALLS || !waited(made)) {
           throw e;
         }
         LOGGER
@@ -213,14 +207,12 @@ public final class MonitoredKms implements Kms {
   }
 
   /**
-   * Waits between half and all of the delay. This jitter ensures that agents do not retry all at
-   * once. Returns false if the wait was interrupted. The call then fails with its last error.
+   * Waits before the next call. Returns false if the wait was interrupted. The call then fails with
+   * its last error.
    */
-  private boolean waited(long delayMillis) {
+  private boolean waited(int failedCalls) {
     try {
-      pause.await(
-          Duration.ofMillis(
-              ThreadLocalRandom.current().nextLong(delayMillis / 2, delayMillis + 1)));
+      pause.await(failedCalls);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -15,7 +15,7 @@ import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,13 +48,14 @@ public final class SiteViewService implements AutoCloseable {
   public record StateOwner(
       QualifiedAgentId name, StoreId store, Path directory, Supplier<AgentDialers> ports) {}
 
+  private final RoleRuntime runtime;
   private final StateOwner owner;
   private final HostAuthorizer access;
   private final Kms kms;
   private final KeyDirectiveTracker known;
   private final Consumer<ViewApplied> reporter;
   private final EncryptionContext context;
-  private final Worker timer = SystemRuntime.INSTANCE.worker("site-view");
+  private final Worker timer;
   private final SiteViewListener listener;
   private final AtomicBoolean isDue = new AtomicBoolean(true);
 
@@ -69,7 +70,10 @@ public final class SiteViewService implements AutoCloseable {
       HostAuthorizer access,
       Kms kms,
       KeyDirectiveTracker known,
-      Consumer<ViewApplied> reporter) {
+      Consumer<ViewApplied> reporter,
+      RoleRuntime runtime) {
+    this.runtime = runtime;
+    this.timer = runtime.worker("site-view");
     this.owner = owner;
     this.access = access;
     this.kms = kms;
@@ -87,9 +91,7 @@ public final class SiteViewService implements AutoCloseable {
    * @return whether the agent now serves hosts
    */
   public boolean resume() throws InterruptedException {
-    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.KEY_SERVICE);
-        ;
-        retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(runtime, Backoff.KEY_SERVICE); ; retries.pause()) {
       try {
         open();
         break;

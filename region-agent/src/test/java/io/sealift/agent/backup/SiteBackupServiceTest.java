@@ -20,6 +20,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.testing.ManualRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -68,7 +69,7 @@ class SiteBackupServiceTest {
             ring,
             pin,
             sent::add,
-            clock,
+            new ManualRuntime(clock),
             clock);
   }
 

@@ -14,6 +14,7 @@ import io.sealift.protocol.message.OfflinePeriod.Cause;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.testing.ManualRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -71,7 +72,10 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
     log = new RecentLogBuffer();
     notebook =
         new DiagnosticStateStore(
-            Optional.of(work.resolve("notes")), log, SecretRedactor::new, () -> now);
+            Optional.of(work.resolve("notes")),
+            log,
+            SecretRedactor::new,
+            new ManualRuntime(() -> now));
     sender =
         new DiagnosisSender(
             new QualifiedAgentId(new RegionId("south"), new AgentId("agent-a")), this, notebook);

@@ -58,7 +58,8 @@ class BadRecordTest {
           new KeyDirectiveTracker(new RegionId("south")),
           new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
-  private final TaskRecordDecoder tasks = new TaskRecordDecoder(SOUTH, meters);
+  private final TaskRecordDecoder tasks =
+      new TaskRecordDecoder(SOUTH, meters, SystemRuntime.INSTANCE);
 
   static Stream<Arguments> values() {
     List<String> texts =

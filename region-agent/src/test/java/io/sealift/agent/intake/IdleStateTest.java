@@ -27,11 +27,11 @@ class IdleStateTest {
   @Test
   void aWokenAgentRegistersAndTakesTasksAtOnce() throws InterruptedException {
     registrationsIn(Duration.ofSeconds(130));
-    assertThat(pace.awaitBusy(Duration.ZERO)).isFalse();
+    assertThat(pace.busy().isDone()).isFalse();
 
     pace.wake();
 
-    assertThat(pace.awaitBusy(Duration.ZERO)).isTrue();
+    assertThat(pace.busy().isDone()).isTrue();
     assertThat(pace.tick()).isTrue();
   }
 

@@ -11,6 +11,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.sealift.protocol.message.WrappedKey;
+import io.sealift.testing.ManualRuntime;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class CachingKeyWrapperTest extends KeyWrapperContract {
             new AuditTrail(new AuditTrail.Destinations(audit::add), "a-1", meters, ids, clock),
             meters,
             delay -> {});
-    keys = new CachingKeyWrapper(kms, kms, clock);
+    keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     KmsContract.create(otherAgent, KmsContract.KEY, OWNER);
     wrapped = wrapOnce(otherAgent, KmsContract.CUSTOMER, OWNER);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
+import io.sealift.testing.ManualRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class DataKeyCacheTest {
   private final ManualTime clock = new ManualTime(Instant.EPOCH);
-  private final DataKeyCache<String> cache = new DataKeyCache<>(clock);
+  private final DataKeyCache<String> cache = new DataKeyCache<>(new ManualRuntime(clock, clock));
   private int made;
 
   private DataKey get() throws FailureException {

@@ -17,7 +17,6 @@ import io.sealift.runtime.telemetry.MetricNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ class MonitoredKmsTest extends KmsContract {
   private final List<String> lines = new ArrayList<>();
 
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-  private final List<Duration> pauses = new ArrayList<>();
+  private final List<Integer> pauses = new ArrayList<>();
 
   @Override
   protected Kms kms() {
@@ -161,9 +160,7 @@ class MonitoredKmsTest extends KmsContract {
     assertThat(monitored(failing).list()).hasSize(2);
 
     assertThat(failing.calls()).isEqualTo(4);
-    assertThat(pauses).hasSize(3);
-    assertThat(pauses.get(0)).isBetween(Duration.ofMillis(250), Duration.ofMillis(500));
-    assertThat(pauses.get(2)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(2));
+    assertThat(pauses).containsExactly(1, 2, 3);
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.ticket.CoordinatorTimeEstimator;
@@ -97,7 +98,9 @@ abstract class WithHostService {
             store,
             state(),
             () -> new AgentDialers(new Endpoint("north.example", 7102), Optional.empty()));
-    service = new SiteViewService(owner, access, ring.keyService(), known, reports::add);
+    service =
+        new SiteViewService(
+            owner, access, ring.keyService(), known, reports::add, SystemRuntime.INSTANCE);
     return service.resume();
   }
 

@@ -1,14 +1,18 @@
 package io.sealift.agent.testing;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingLocator;
+import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.model.IdSource;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
+import io.sealift.testing.ManualRuntime;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -49,5 +53,18 @@ public final class LoneKms {
     var id = Optional.of(ring.check().ringId());
     known.apply(
         new KeyRingAccepted(region, id, Optional.empty(), true, false, true, List.of(), false));
+  }
+
+  /** Locates a ring whose caches, also those of Vault, expire by {@code clock}. */
+  public static KeyRingLocator locator(
+      KeyRingSettings keys,
+      KeyRingLocator.SharedFilesSupplier store,
+      MeterRegistry meters,
+      InstantSource clock) {
+    return new KeyRingLocator(
+        keys,
+        store,
+        keys.vault().map(vault -> new VaultKey(vault, meters, clock)),
+        new ManualRuntime(clock, clock));
   }
 }

@@ -5,7 +5,7 @@ import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -33,11 +33,13 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
   private static final int MAX_LENGTH = 128 << 20;
   private static final Duration LOCK_WAIT = Duration.ofSeconds(20);
 
+  private final RoleRuntime runtime;
   private final Path directory;
   private final Map<String, Content> known = new HashMap<>();
   private boolean isDurable = true;
 
-  DirectoryKeyRingStorage(Path directory) {
+  DirectoryKeyRingStorage(Path directory, RoleRuntime runtime) {
+    this.runtime = runtime;
     this.directory = directory;
   }
 
@@ -119,8 +121,8 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
    * Acquires the file lock, waiting while another process or another instance of this class holds
    * it. Returns null on timeout.
    */
-  private static @Nullable FileLock lock(FileChannel channel) throws IOException {
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, LOCK_WAIT);
+  private @Nullable FileLock lock(FileChannel channel) throws IOException {
+    RetryLoop retries = new RetryLoop(runtime, Backoff.NEARBY, LOCK_WAIT);
     try {
       while (!retries.isOver() && !Thread.currentThread().isInterrupted()) {
         FileLock lock = tryLock(channel);

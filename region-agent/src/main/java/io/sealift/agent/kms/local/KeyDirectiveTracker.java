@@ -6,13 +6,12 @@ import io.sealift.model.RegionId;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the directives about one region's key ring and keys. Safe for use by many threads. */
@@ -24,6 +23,7 @@ public final class KeyDirectiveTracker {
   private Optional<KeyRingId> assumed = Optional.empty();
   private @Nullable ExpectedKeyRing expected;
   private boolean isHeldBack;
+  private CompletableFuture<Boolean> nextRing = new CompletableFuture<>();
 
   /** Starts without a directive: the region has no accepted key ring yet. */
   public KeyDirectiveTracker(RegionId region) {
@@ -37,7 +37,8 @@ public final class KeyDirectiveTracker {
       ring = accepted;
       newer.remove(accepted.key());
       expected = null;
-      notifyAll();
+      nextRing.complete(true);
+      nextRing = new CompletableFuture<>();
     }
   }
 
@@ -125,11 +126,10 @@ public final class KeyDirectiveTracker {
   }
 
   /**
-   * If the region has no accepted key ring yet, waits up to {@code timeout} for the next directive
-   * about the ring.
+   * Returns a future that completes with the next ring directive, or at once if a ring is accepted.
    */
-  public synchronized void awaitRing(Duration timeout) throws InterruptedException {
-    TimeUnit.NANOSECONDS.timedWait(this, ring.ringId().isEmpty() ? timeout.toNanos() : 0);
+  public synchronized CompletableFuture<Boolean> ringDecision() {
+    return ring.ringId().isEmpty() ? nextRing : CompletableFuture.completedFuture(true);
   }
 
   RegionId region() {

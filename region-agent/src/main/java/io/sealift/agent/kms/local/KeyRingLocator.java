@@ -1,6 +1,5 @@
 package io.sealift.agent.kms.local;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.kms.DoubleWrappingKms;
 import io.sealift.agent.kms.ExternalMasterKey;
@@ -9,10 +8,10 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.ConditionalFileStorage;
 import io.sealift.agent.store.StoreException;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ public final class KeyRingLocator {
   private final DirectoryKeyRingStorage directory;
   private final KeyRingPasswords passwords;
   private final Optional<ExternalMasterKey> outer;
-  private final InstantSource clock;
+  private final RoleRuntime runtime;
   private volatile @Nullable KeyRingStorage files;
 
   /**
@@ -45,14 +44,14 @@ public final class KeyRingLocator {
   public KeyRingLocator(
       KeyRingSettings settings,
       SharedFilesSupplier store,
-      MeterRegistry meters,
-      InstantSource clock) {
+      Optional<ExternalMasterKey> outer,
+      RoleRuntime runtime) {
     this(
         store,
-        new DirectoryKeyRingStorage(settings.directory()),
+        new DirectoryKeyRingStorage(settings.directory(), runtime),
         new KeyRingPasswords(settings),
-        settings.vault().map(vault -> new VaultKey(vault, meters, clock)),
-        clock);
+        outer,
+        runtime);
   }
 
   private KeyRingLocator(
@@ -60,12 +59,12 @@ public final class KeyRingLocator {
       DirectoryKeyRingStorage directory,
       KeyRingPasswords passwords,
       Optional<ExternalMasterKey> outer,
-      InstantSource clock) {
+      RoleRuntime runtime) {
     this.store = store;
     this.directory = directory;
     this.passwords = passwords;
     this.outer = outer;
-    this.clock = clock;
+    this.runtime = runtime;
   }
 
   /**
@@ -84,7 +83,10 @@ public final class KeyRingLocator {
   /** Creates an instance that records no metrics, for use by command-line tools. */
   public static KeyRingLocator of(KeyRingSettings settings, SharedFilesSupplier store) {
     return new KeyRingLocator(
-        settings, store, new SimpleMeterRegistry(), SystemRuntime.INSTANCE.monotonic());
+        settings,
+        store,
+        VaultKey.of(settings.vault(), new SimpleMeterRegistry()),
+        SystemRuntime.INSTANCE);
   }
 
   /** Returns the location for a local directory that holds the ring and its password. */
@@ -106,7 +108,9 @@ public final class KeyRingLocator {
    * region has one.
    */
   Kms protect(Kms inner) {
-    return outer.<Kms>map(key -> new DoubleWrappingKms(inner, key, clock)).orElse(inner);
+    return outer
+        .<Kms>map(key -> new DoubleWrappingKms(inner, key, runtime.monotonic()))
+        .orElse(inner);
   }
 
   synchronized KeyRingStorage files() throws KmsException {
@@ -121,7 +125,8 @@ public final class KeyRingLocator {
   private KeyRingStorage find() throws KmsException {
     Optional<BucketKeyRingStorage> bucket;
     try {
-      bucket = store.sharedFiles().map(shared -> new BucketKeyRingStorage(shared, clock));
+      bucket =
+          store.sharedFiles().map(shared -> new BucketKeyRingStorage(shared, runtime.monotonic()));
     } catch (StoreException e) {
       throw KmsException.outage(String.valueOf(e.getMessage()));
     }
@@ -143,11 +148,15 @@ public final class KeyRingLocator {
    * that has not been migrated to the bucket yet.
    */
   KeyRingLocator local() {
-    return new KeyRingLocator(Optional::empty, directory, passwords, outer, clock);
+    return new KeyRingLocator(Optional::empty, directory, passwords, outer, runtime);
   }
 
   DirectoryKeyRingStorage directory() {
     return directory;
+  }
+
+  RoleRuntime runtime() {
+    return runtime;
   }
 
   KeyRingPasswords passwords() {

@@ -12,7 +12,6 @@ import io.sealift.protocol.message.WriteProblem;
 import io.sealift.runtime.file.WriteProbe;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -152,7 +151,7 @@ final class PersistentKeyRing {
   /** Changes the ring. On return, the change is durable. */
   synchronized KeyRing change(Change change) throws KmsException {
     try {
-      for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
+      for (RetryLoop retries = new RetryLoop(place.runtime(), Backoff.NEARBY, TIMEOUT);
           !retries.isOver();
           retries.pause()) {
         DecryptedKeyRing newest = open(place.files().read(KeyRingStorage.RING));

@@ -190,4 +190,10 @@ public final class VaultKey implements ExternalMasterKey {
   private static String base64(byte[] bytes) {
     return Base64.getEncoder().encodeToString(bytes);
   }
+
+  /** Returns the region's key in Vault, if the region uses Vault. */
+  public static Optional<ExternalMasterKey> of(
+      Optional<VaultSettings> vault, MeterRegistry meters) {
+    return vault.map(at -> new VaultKey(at, meters, SystemRuntime.INSTANCE.monotonic()));
+  }
 }

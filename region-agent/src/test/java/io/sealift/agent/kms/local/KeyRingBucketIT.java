@@ -25,6 +25,7 @@ import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.testing.ManualRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class KeyRingBucketIT extends KmsContract {
   }
 
   private KeyRingLocator place(String agent) throws IOException, InterruptedException {
-    return new KeyRingLocator(
+    return LoneKms.locator(
         vault.keys("a", home.resolve(agent)),
         bucket::sharedFiles,
         new SimpleMeterRegistry(),
@@ -128,7 +129,7 @@ class KeyRingBucketIT extends KmsContract {
     RegionKeyRing ring = new RegionKeyRing(place("two"), known, clock, clock, new SecureRandom());
     LoneKms.create(ring, REGION, known, new RandomIdSource());
     Kms kms = ring.keyService();
-    KeyWrapper keys = new CachingKeyWrapper(kms, kms, clock);
+    KeyWrapper keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     WrappedKey wrapped = wrapOnce(other, CUSTOMER, OWNER);
     keys.unwrap(wrapped, CONTEXT).close();
     long before = requests();

@@ -24,6 +24,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.testing.ManualRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,7 +55,7 @@ class VaultKmsIT extends KeyVersionContract {
 
   private RegionKeyRing ring(String key) throws IOException, InterruptedException, KmsException {
     return LoneKms.ring(
-        new KeyRingLocator(vault.keys(key, home), Optional::empty, meters, clock), REGION, clock);
+        LoneKms.locator(vault.keys(key, home), Optional::empty, meters, clock), REGION, clock);
   }
 
   private Kms withoutVault() throws KmsException {
@@ -80,7 +81,7 @@ class VaultKmsIT extends KeyVersionContract {
   void aDiskCostsOneCallEachMinuteAndSoDoesAnAgentAtRest() throws Exception {
     RegionKeyRing ring = ring("contract");
     Kms kms = ring.keyService();
-    KeyWrapper keys = new CachingKeyWrapper(kms, kms, clock);
+    KeyWrapper keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     long atStart = calls();
     WrappedKey wrapped = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
     for (int second = 0; second < 600; second++, clock.advance(Duration.ofSeconds(1))) {
@@ -99,7 +100,7 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void aRevokedTokenStopsACachedKeyUntilTheFileHasANewOne() throws Exception {
     Kms kms = ring("revoked").keyService();
-    KeyWrapper keys = new CachingKeyWrapper(kms, kms, clock);
+    KeyWrapper keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     WrappedKey wrapped = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
     keys.unwrap(wrapped, CONTEXT).close();
 

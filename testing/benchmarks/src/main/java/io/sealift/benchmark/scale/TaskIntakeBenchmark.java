@@ -70,17 +70,16 @@ final class TaskIntakeBenchmark {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     KafkaSettings kafka = KafkaSettings.of(arguments[0]);
     int agents = Integer.parseInt(arguments[1]);
-    ShareGroup group = new ShareGroup(REGION);
-    group.configure(kafka, reason -> {});
+    ShareGroup group = new ShareGroup(kafka, REGION);
+    group.awaitAccess(reason -> {});
     publish(kafka, TASKS_PER_AGENT * agents);
-    WaitTimes waits = join(kafka, group, agents);
+    WaitTimes waits = join(group, agents);
     // Ends without closing the consumers, because they would need a minute to leave the group one
     // after the other.
     ChildProcess.finish(waits);
   }
 
-  private static WaitTimes join(KafkaSettings kafka, ShareGroup group, int agents)
-      throws InterruptedException {
+  private static WaitTimes join(ShareGroup group, int agents) throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     AtomicLong longest = new AtomicLong();
     Semaphore joining = new Semaphore(JOINING);
@@ -97,7 +96,12 @@ final class TaskIntakeBenchmark {
       KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
       new Thread(
               new TaskFetcher(
-                  kafka, group, places, never, health, new IdleState(Duration.ofDays(1))),
+                  group,
+                  SystemRuntime.INSTANCE,
+                  places,
+                  never,
+                  health,
+                  new IdleState(Duration.ofDays(1))),
               "task-fetcher")
           .start();
     }

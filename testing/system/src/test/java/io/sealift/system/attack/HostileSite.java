@@ -5,6 +5,7 @@ import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.intake.KafkaReporters;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.BlockPortUrlPath;
@@ -70,7 +71,7 @@ final class HostileSite implements AutoCloseable {
             .filter(agent -> agent.region().equals(disk().region()))
             .reduce((earlier, later) -> later)
             .orElseThrow();
-    try (KafkaReporter reporter = new KafkaReporter(kafka, region)) {
+    try (KafkaReporter reporter = KafkaReporters.of(kafka, region)) {
       reporter.register(
           new AgentRegistered(
               ID,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.intake.KafkaReporters;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.CopyRequestAuthenticator;
@@ -354,7 +355,7 @@ class JobEngineIT {
   /** Says, as an agent of the added region, that the operation's key is made. */
   private void reportKey(KafkaSettings kafka, CopyJobId operation) {
     AgentId agent = new AgentId("west-1");
-    try (KafkaReporter reporter = new KafkaReporter(kafka, ADDED)) {
+    try (KafkaReporter reporter = KafkaReporters.of(kafka, ADDED)) {
       reporter.sendBestEffort(
           new ReportMessage.KeyChanged(
               new TaskHeader(new TaskId("t-1"), 1, operation, ADDED),

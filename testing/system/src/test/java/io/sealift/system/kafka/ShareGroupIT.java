@@ -54,7 +54,7 @@ class ShareGroupIT {
 
   private void prepare() throws InterruptedException {
     new TopicProvisioner(settings.admin()).provision(List.of(NORTH), (short) 1);
-    new ShareGroup(NORTH).configure(settings, reason -> {});
+    new ShareGroup(settings, NORTH).awaitAccess(reason -> {});
   }
 
   /** Returns all members, as soon as the broker knows the new one. */

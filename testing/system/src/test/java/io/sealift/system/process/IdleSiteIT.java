@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.intake.KafkaReporters;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaHealth;
@@ -251,7 +252,7 @@ class IdleSiteIT {
         .here(
             sites.on(
                 region.value(), sites.add(region.value()) + " --host " + SiteNetwork.UNREACHABLE));
-    KafkaReporter reporter = new KafkaReporter(kafkaOf(region.value()), region);
+    KafkaReporter reporter = KafkaReporters.of(kafkaOf(region.value()), region);
     simulated.add(reporter);
     AgentRegistered agent =
         real.withRegion(region)

@@ -1,0 +1,13 @@
+package io.sealift.agent.diagnosis;
+
+import io.sealift.operations.doctor.CheckRunner;
+import io.sealift.operations.doctor.NetworkChecks;
+import java.time.Instant;
+import java.util.List;
+
+/** The doctor's checks that examine the agent's machine and its network. */
+public interface MachineProbes {
+  void startMachineChecks(CheckRunner list, Instant now);
+
+  void startNetworkChecks(CheckRunner list, List<NetworkChecks.AgentAddress> sources);
+}

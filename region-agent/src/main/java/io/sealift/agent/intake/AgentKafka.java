@@ -1,0 +1,25 @@
+package io.sealift.agent.intake;
+
+import io.sealift.net.kafka.KafkaHealth;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** What an agent needs from Kafka apart from reading and writing topics. */
+public interface AgentKafka {
+  /** Blocks until Kafka admits the agent. {@code waits} receives each new reason for the wait. */
+  void awaitAccess(Consumer<String> waits) throws InterruptedException;
+
+  /** Joins the region's queue of tasks. {@link #awaitAccess} must have returned. */
+  TaskQueue joinQueue();
+
+  /**
+   * Starts to report Kafka's state to {@code health}, and returns the action that stops this.
+   *
+   * @param recreated receives each topic that was deleted and created again
+   */
+  Runnable monitor(KafkaHealth health, BooleanSupplier isResting, Consumer<String> recreated);
+
+  /** Looks for a fault of the network that Kafka's clients do not name. */
+  Optional<String> hiddenFault();
+}

@@ -1,0 +1,127 @@
+package io.sealift.agent.intake;
+
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.ConsumerClockStepGuard;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.Metric;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The agent's only share consumer. */
+final class KafkaTaskQueue implements TaskQueue {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaTaskQueue.class);
+
+  // The long-poll timeout for fetching tasks. A longer one would save an idle agent work, but delay
+  // its shutdown, which waits for the last fetch.
+  private static final Duration FETCH = Duration.ofSeconds(1);
+  private static final int FETCH_BYTES = 32 << 10;
+  private static final int MAX_POLL_INTERVAL_MILLIS = 3_600_000;
+
+  /**
+   * How long the consumer may have no connection. Connections are replaced from time to time, and a
+   * new one takes a moment.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private final KafkaShareConsumer<String, byte[]> consumer;
+  private final ConsumerClockStepGuard clock;
+  private final Metric connections;
+  private long seen;
+
+  KafkaTaskQueue(KafkaSettings kafka, RegionId region) {
+    this.consumer = new KafkaShareConsumer<>(properties(kafka, region));
+    this.clock = new ConsumerClockStepGuard(consumer::wakeup);
+    this.connections =
+        consumer.metrics().entrySet().stream()
+            .filter(metric -> metric.getKey().name().equals("connection-count"))
+            .findFirst()
+            .orElseThrow()
+            .getValue();
+    boolean hasJoined = false;
+    try {
+      consumer.setAcknowledgementCommitCallback((records, problem) -> logFailure(problem));
+      consumer.subscribe(List.of(Topics.copyTasks(region)));
+      hasJoined = true;
+    } finally {
+      if (!hasJoined) {
+        close();
+      }
+    }
+    this.seen = System.nanoTime();
+  }
+
+  /**
+   * Returns the share consumer's settings. It fetches one task at a time, so that it holds no task
+   * that another agent could start sooner.
+   */
+  private static Map<String, Object> properties(KafkaSettings kafka, RegionId region) {
+    Map<String, Object> properties = kafka.shareConsumer(Topics.agentGroup(region));
+    properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
+    properties.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
+    // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch.
+    // It always sends the
+    // first batch, even a larger one.
+    properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
+    properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH.toMillis());
+    // Allow a long time between polls, because this thread does not poll while all slots are taken.
+    properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
+    // Make the idle timeout as long as the poll interval, or Kafka warns that a connection may be
+    // closed between two polls.
+    properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
+    return properties;
+  }
+
+  private static void logFailure(@Nullable Exception problem) {
+    if (problem != null) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("reason", problem.getMessage())
+          .log("acknowledgement failed, another agent may run the task, too");
+    }
+  }
+
+  @Override
+  public Iterable<ConsumerRecord<String, byte[]>> poll() {
+    return clock.poll(() -> consumer.poll(FETCH));
+  }
+
+  @Override
+  public void acknowledge(ConsumerRecord<String, byte[]> record, AcknowledgeType outcome) {
+    consumer.acknowledge(record, outcome);
+  }
+
+  @Override
+  public void commit() {
+    consumer.commitAsync();
+  }
+
+  // A disconnected client busy-loops until it is closed (seen in Kafka 4.3.1).
+  @Override
+  public boolean isLost() {
+    long now = System.nanoTime();
+    if (((Number) connections.metricValue()).doubleValue() > 0) {
+      seen = now;
+    }
+    return now - seen > TIMEOUT.toNanos();
+  }
+
+  @Override
+  public void abort() {
+    consumer.close(Duration.ZERO);
+  }
+
+  @Override
+  public void close() {
+    clock.close();
+    consumer.close();
+  }
+}
