@@ -165,7 +165,7 @@ final class ClusterSession {
         () -> {
           try {
             kafka.awaitAccess(status::waiting);
-            lock();
+            runtime.lock(lifecycle);
             try {
               join();
             } finally {
@@ -214,10 +214,7 @@ final class ClusterSession {
     checks.repeat(CHECK, CHECK, this::checkMembership);
     tasks.start();
     services.startHousekeeping(this::storeLost);
-    for (RetryLoop retries = new RetryLoop(runtime, Backoff.NEARBY);
-        site.hosts().awaitsCoordinator(); ) {
-      retries.pause();
-    }
+    new RetryLoop(runtime, Backoff.NEARBY).pauseWhile(site.hosts()::awaitsCoordinator);
     LOGGER
         .atInfo()
         .addKeyValue("agentId", settings.agentId())
@@ -297,9 +294,7 @@ final class ClusterSession {
     if (membership.isRemoved()) {
       reportRemoval();
     }
-    for (RetryLoop retries = new RetryLoop(runtime, Backoff.REQUEST); membership.isRemoved(); ) {
-      retries.pause();
-    }
+    new RetryLoop(runtime, Backoff.REQUEST).pauseWhile(membership::isRemoved);
   }
 
   /**
@@ -309,10 +304,7 @@ final class ClusterSession {
   private void awaitRingDirective() throws InterruptedException {
     KeyDirectiveTracker keys = site.knownKeys();
     keys.ringNeedsUpgrade().ifPresent(status::waiting);
-    for (RetryLoop retries = new RetryLoop(runtime, Backoff.REQUEST);
-        keys.ringNeedsUpgrade().isPresent(); ) {
-      retries.pause();
-    }
+    new RetryLoop(runtime, Backoff.REQUEST).pauseWhile(() -> keys.ringNeedsUpgrade().isPresent());
   }
 
   private void reportRemoval() {
@@ -371,9 +363,9 @@ final class ClusterSession {
 
   /** Takes no new tasks, lets running ones end within the grace time, and unregisters. */
   void leave(Duration grace) {
-    // Interrupt the thread that joins the cluster first, because it may hold this object's lock.
+    // Interrupt the thread that joins the cluster first, because it may hold the lock.
     joining.close();
-    lock();
+    runtime.lock(lifecycle);
     try {
       if (hasLeft) {
         return;
@@ -395,21 +387,6 @@ final class ClusterSession {
       stopMonitor.run();
     } finally {
       lifecycle.unlock();
-    }
-  }
-
-  /** Waits until no other thread joins or leaves. An interrupt does not end the wait. */
-  private void lock() {
-    boolean isInterrupted = false;
-    while (!lifecycle.tryLock()) {
-      try {
-        runtime.sleep(Duration.ofMillis(10));
-      } catch (InterruptedException e) {
-        isInterrupted = true;
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 

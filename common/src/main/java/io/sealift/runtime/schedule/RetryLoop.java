@@ -1,6 +1,7 @@
 package io.sealift.runtime.schedule;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /** The pauses and the deadline of one retry loop. Confined to one thread. */
 public final class RetryLoop {
@@ -34,5 +35,12 @@ public final class RetryLoop {
   public void pause() throws InterruptedException {
     runtime.sleep(nextPause);
     nextPause = backoff.withJitter(++tries, runtime.random());
+  }
+
+  /** Pauses as long as the condition holds, or until the time is over. */
+  public void pauseWhile(BooleanSupplier condition) throws InterruptedException {
+    while (condition.getAsBoolean() && !isOver()) {
+      pause();
+    }
   }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
 
 /**
  * The clocks of one machine, and all ways to wait. {@link #instant} is the wall clock, which may be
@@ -43,6 +44,23 @@ public interface Time extends InstantSource {
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return event.isDone();
+    }
+  }
+
+  /**
+   * Takes a lock whose holder may be waiting. An interrupt does not end the wait, but stays set.
+   */
+  default void lock(Lock lock) {
+    boolean isInterrupted = false;
+    while (!lock.tryLock()) {
+      try {
+        sleep(Duration.ofMillis(10));
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 

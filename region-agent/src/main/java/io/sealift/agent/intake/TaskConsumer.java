@@ -152,9 +152,7 @@ public final class TaskConsumer implements AutoCloseable {
 
       // Wait for the slots to be released, not for the threads to end, because a hung thread may
       // never end.
-      while (places.held() > 0 && !polls.isOver()) {
-        polls.pause();
-      }
+      polls.pauseWhile(() -> places.held() > 0);
       return places.held() == 0;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -131,12 +131,19 @@ public final class SimulatedProcess implements RoleRuntime {
   @Override
   public <T> T get(CompletableFuture<T> result, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (!result.isDone()) {
+    boolean unused = awaitDone(result, timeout);
+    return result.get(0, TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public boolean awaitDone(CompletableFuture<?> event, Duration timeout)
+      throws InterruptedException {
+    if (!event.isDone()) {
       Simulation.Wait wait = simulation.new Wait(null);
-      var unused = result.whenComplete((value, problem) -> wait.end());
+      var unused = event.whenComplete((value, problem) -> wait.end());
       block(wait, timeout);
     }
-    return result.get(0, TimeUnit.NANOSECONDS);
+    return event.isDone();
   }
 
   private void block(Simulation.Wait wait, Duration timeout) throws InterruptedException {

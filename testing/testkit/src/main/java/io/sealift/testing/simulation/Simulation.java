@@ -340,4 +340,9 @@ public final class Simulation implements AutoCloseable {
       idleCarriers.forEach(LockSupport::unpark);
     }
   }
+
+  /** Whether the caller is the one thread that may use the simulation now. */
+  public boolean ownsCurrentThread() {
+    return Thread.currentThread().equals(running);
+  }
 }
