@@ -216,7 +216,8 @@ final class FakeAgent implements AutoCloseable {
     TransferCipher cipher = TransferCipher.ofAgent(request.answerKey(session.key()));
     try (exchange;
         SealedChannel channel =
-            new SealedChannel(new ExchangeWire(exchange), cipher, StopSignal.NONE)) {
+            new SealedChannel(
+                SystemRuntime.INSTANCE, new ExchangeWire(exchange), cipher, StopSignal.NONE)) {
       exchange.sendResponseHeaders(200, 0);
       String snapshotId = session.ticket().snapshotId().value();
       if (lie == Lie.REFUSAL && isForged(snapshotId, request.segment())) {
@@ -254,6 +255,7 @@ final class FakeAgent implements AutoCloseable {
     try (exchange;
         SealedChannel channel =
             new SealedChannel(
+                SystemRuntime.INSTANCE,
                 new ExchangeWire(exchange),
                 TransferCipher.ofAgent(announcement.key()),
                 StopSignal.NONE)) {
@@ -343,10 +345,11 @@ final class FakeAgent implements AutoCloseable {
     try (DeltaBase version =
             older.isEmpty() || transfer == TransferMode.FULL
                 ? DeltaBase.none()
-                : DeltaBase.open(() -> open(older, disk(older)), geometry);
+                : DeltaBase.open(SystemRuntime.INSTANCE, () -> open(older, disk(older)), geometry);
         VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(geometry.blockSizeBytes())) {
       SegmentReceiver receiver =
-          new SegmentReceiver(source.hashes(), writer, buffer, StopSignal.NONE);
+          new SegmentReceiver(
+              SystemRuntime.INSTANCE, source.hashes(), writer, buffer, StopSignal.NONE);
       receiver.take(version);
       // It measures nothing, because a busy machine must not look like a slow link.
       if ((transfer == TransferMode.COMPACT || alwaysWantsUnits) && !receiver.missing().isEmpty()) {

@@ -1,5 +1,7 @@
 package io.sealift.model;
 
+import java.time.Duration;
+
 /**
  * Tells running work whether to continue. Code that waits or moves bytes must check it at least ten
  * times a second. Safe for use by many threads.
@@ -10,6 +12,8 @@ public interface StopSignal {
 
   /** The longest wait between two checks, in milliseconds. */
   long CHECK_MILLIS = 100;
+
+  Duration CHECK = Duration.ofMillis(CHECK_MILLIS);
 
   /**
    * Returns normally if the work should continue, and throws otherwise.

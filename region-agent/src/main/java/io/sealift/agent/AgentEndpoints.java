@@ -5,7 +5,6 @@ import io.sealift.agent.server.BlockingFutures;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.LocalAddressResolver;
 import io.sealift.net.dial.AgentDialers;
-import io.sealift.net.dial.MachineAddresses;
 import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,13 +33,16 @@ final class AgentEndpoints {
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentEndpoints.class);
   private static final Set<String> ALL_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
+  private final Supplier<List<String>> addresses;
   private final RegionAgentSettings settings;
   private volatile String ownHost;
-  private volatile List<String> machine = MachineAddresses.list();
+  private volatile List<String> machine;
   private volatile int blockPort;
   private volatile int controlPort;
 
-  AgentEndpoints(RegionAgentSettings settings) {
+  AgentEndpoints(Supplier<List<String>> addresses, RegionAgentSettings settings) {
+    this.addresses = addresses;
+    this.machine = addresses.get();
     this.settings = settings;
     this.ownHost = settings.bindHost();
   }
@@ -57,7 +60,7 @@ final class AgentEndpoints {
   /** Refreshes this machine's network addresses, and returns whether any has changed. */
   boolean follow() {
     List<String> before = machine;
-    machine = MachineAddresses.list();
+    machine = addresses.get();
     return followFirst() || !before.equals(machine);
   }
 

@@ -26,7 +26,9 @@ public record AgentEnvironment(
     TopicClients topics,
     AgentKafka kafka,
     Optional<ExternalMasterKey> masterKey,
-    MachineProbes probes) {
+    MachineProbes probes,
+    AgentNetwork network,
+    AgentHardware hardware) {
   /** Returns the environment of a real process. */
   static AgentEnvironment system(RegionAgentSettings settings, RoleMetricsRegistry telemetry) {
     var health = new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE);
@@ -37,7 +39,9 @@ public record AgentEnvironment(
         new KafkaTopicClients(settings.kafka().withLongFetches(), health),
         new ShareGroup(settings.kafka(), settings.region()),
         VaultKey.of(settings.keys().vault(), telemetry.registry()),
-        new AgentHealthChecks(settings));
+        new AgentHealthChecks(settings),
+        AgentNetwork.SYSTEM,
+        AgentHardware.SYSTEM);
   }
 
   KafkaReporter reporter(RegionAgentSettings settings) {

@@ -7,7 +7,7 @@ import io.sealift.agent.store.StoreSpace;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.tls.TlsCertificate;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /** The gauges of an agent: its store, its certificates and its cipher. */
@@ -19,7 +19,7 @@ final class AgentGauges {
       Supplier<StoreSpace> space,
       TlsCertificate certificate,
       CipherSelfTest selfTest,
-      Clock clock) {
+      InstantSource clock) {
     Gauge.builder(MetricNames.STORE_FREE, () -> space.get().freeBytes())
         .baseUnit("bytes")
         .register(registry);

@@ -22,16 +22,11 @@ import io.sealift.agent.link.LinkProbeScheduler;
 import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.pull.InboundLinks;
 import io.sealift.agent.pull.SourceRegionClients;
-import io.sealift.agent.server.AgentHttpServer;
 import io.sealift.agent.server.BlockPortContent;
-import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.BlockingFutures;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.HostApiHandler;
-import io.sealift.agent.server.LocalAddressResolver;
-import io.sealift.agent.server.ManagementPort;
-import io.sealift.agent.server.ManagementServer;
 import io.sealift.agent.server.TransferSetupHandler;
 import io.sealift.agent.server.UploadHandler;
 import io.sealift.agent.server.UserTransferDispatcher;
@@ -52,9 +47,7 @@ import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.blocks.patch.PatchBufferPool;
-import io.sealift.model.IdSource;
 import io.sealift.model.QualifiedAgentId;
-import io.sealift.model.RandomIdSource;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.kafka.RecordAgeEstimator;
@@ -66,13 +59,10 @@ import io.sealift.protocol.message.ReportMessage.DamageSuspected;
 import io.sealift.protocol.message.ReportMessage.StoreInventory;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.tls.TlsCertificate;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -85,24 +75,24 @@ import java.util.function.Supplier;
 final class AgentServices implements AutoCloseable {
   private final RegionAgentSettings settings;
   private final TransferMemoryBudget memory;
-  private final Clock clock = Clock.systemUTC();
-  private final IdSource ids = new RandomIdSource();
-  private final InstantSource steady = SystemRuntime.INSTANCE.monotonic();
+  private final RoleRuntime runtime;
+  private final AgentNetwork network;
+  private final InstantSource steady;
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final AgentIdLock storeLock;
   private final SegmentStore store;
 
   private final StoreMonitor storeWatch;
   private final StoreAcceptanceTracker admission;
-  private final Vertx vertx = AgentHttpServer.newVertx();
+
   private final AgentRegistry agents = new AgentRegistry();
-  private final SourceAgentSelector sources = new SourceAgentSelector(agents, steady);
-  private final TicketVerifier tickets = new TicketVerifier(steady);
+  private final SourceAgentSelector sources;
+  private final TicketVerifier tickets;
   private final TargetDirectives directives;
   private final AgentSigner signer;
   private final GrantKeyPair grantKeys = GrantKeyPair.generate();
   private final TlsCertificate certificate;
-  private final CipherSelfTest selfTest = CipherSelfTest.run();
+  private final CipherSelfTest selfTest;
   private final BlockClient blockClient;
   private final InboundLinks links;
   private final DataKeyCache<SourceSnapshot> grantedKeys;
@@ -113,11 +103,8 @@ final class AgentServices implements AutoCloseable {
   private final CommittedSnapshots.DamageSink suspicions;
   private final Runnable sweeper;
   private final PatchService patches;
-  private final UserTransferDispatcher transfers;
-  private final BlockServer blockServer;
-  private final ControlServer controlServer;
-  private final ManagementPort management;
-  private final MaintenanceScheduler housekeeping = new MaintenanceScheduler();
+  private final AgentServers servers;
+  private final MaintenanceScheduler housekeeping;
   private final AgentEndpoints endpoints;
 
   /** The objects that this class needs, but does not create itself. */
@@ -132,93 +119,90 @@ final class AgentServices implements AutoCloseable {
       RoleMetricsRegistry telemetry,
       Supplier<Optional<String>> whyNotReady)
       throws StoreException {
-    Kms kms = parts.kms();
+
     Reporter reporter = parts.reporter();
     this.settings = settings;
-    this.memory = TransferMemoryBudget.ofProcess(settings.limits().slots());
+    this.runtime = environment.runtime();
+    this.network = environment.network();
+    this.steady = runtime.monotonic();
+    this.sources = new SourceAgentSelector(runtime, agents, steady);
+    this.tickets = new TicketVerifier(steady);
+    this.selfTest = environment.hardware().cipher().get();
+    this.housekeeping = new MaintenanceScheduler(runtime);
+    this.memory =
+        new TransferMemoryBudget(environment.hardware().heapBytes(), settings.limits().slots());
     this.storeLock = AgentIdLock.acquire(settings.storeDirectory(), settings.agentId());
 
-    this.keys = new CachingKeyWrapper(kms, kms, environment.runtime());
-    this.grantedKeys = new DataKeyCache<>(environment.runtime());
-    this.links = new InboundLinks(memory);
-    this.admission = new StoreAcceptanceTracker(settings.region(), opened.marker().identity());
+    this.keys = new CachingKeyWrapper(parts.kms(), parts.kms(), runtime);
+    this.grantedKeys = new DataKeyCache<>(runtime);
+    this.links = new InboundLinks(runtime, memory);
+    this.admission =
+        new StoreAcceptanceTracker(runtime, settings.region(), opened.marker().identity());
     this.store = opened.store();
     this.storeWatch = new StoreMonitor(store);
-    this.directives = new TargetDirectives(settings.region());
+    this.directives = new TargetDirectives(runtime, settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
-    this.certificate = ClientCertificates.create(settings.agentId(), clock);
+    this.certificate = ClientCertificates.create(settings.agentId(), runtime);
     this.blockClient =
-        new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, telemetry.registry());
+        new BlockClient(
+            network.blocks(), signer, BlockConnection.Timeouts.DEFAULT, telemetry.registry());
 
     this.suspicions =
         (id, segment) ->
             reporter.sendBestEffort(
                 new DamageSuspected(settings.agentId(), settings.region(), id, segment));
-    var snapshots = new CommittedSnapshots(settings.region(), store, keys, suspicions);
+    var snapshots = new CommittedSnapshots(runtime, settings.region(), store, keys, suspicions);
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
     UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
-    PatchBufferPool pool = new PatchBufferPool(memory.units());
+    PatchBufferPool pool = new PatchBufferPool(runtime, memory.units());
     this.patches =
         new PatchService(
-            snapshots, store.cache(), pool, memory.pageIndexes(), telemetry.registry());
+            runtime, snapshots, store.cache(), pool, memory.pageIndexes(), telemetry.registry());
     TaskHandlerRegistry tasks =
         new TaskHandlerFactory(unfinished, snapshots, otherRegions(), pool, metrics)
-            .create(kms, memory, directives, ids);
+            .create(parts.kms(), memory, directives, runtime);
     var dependencies =
         new AttemptContext.Dependencies(
-            settings.agentId(), directives, tickets, reporter, stopping::get);
+            runtime, settings.agentId(), directives, tickets, reporter, stopping::get);
     this.runner =
         new AttemptRunner(
-            tasks, ids, metrics, dependencies, new RunningAttempts(telemetry.registry()));
+            tasks, runtime.ids(), metrics, dependencies, new RunningAttempts(telemetry.registry()));
     this.sweeper = sweeper(snapshots, reporter);
-    TicketAuthorizer gate =
-        new TicketAuthorizer(
-            settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady), signer);
-    this.transfers =
-        transfers(new TransferSetupHandler(gate, parts.hosts(), ids), unfinished, snapshots, pool);
-    this.blockServer =
-        new BlockServer(vertx, gate, content(snapshots), transfers::serve, telemetry.registry());
-    AgentGauges.register(telemetry.registry(), storeWatch::space, certificate, selfTest, clock);
-    this.endpoints = new AgentEndpoints(settings);
-    this.controlServer =
-        new ControlServer(
-            vertx,
-            certificate,
-            new ControlServer.Handlers(gate, snapshots, patches, kms, parts.hosts()),
-            transfers,
-            endpoints::block);
-    endpoints.open(blockServer, controlServer);
-    this.management = management(telemetry, whyNotReady);
+    AgentGauges.register(telemetry.registry(), storeWatch::space, certificate, selfTest, runtime);
+    this.endpoints = new AgentEndpoints(network.addresses(), settings);
+    var uploads = new UploadHandler(unfinished, new DeltaBaseProvider(snapshots), pool, runner);
+    var content = content(parts, snapshots, uploads);
+    this.servers =
+        new AgentServers(settings, environment, content, endpoints, telemetry, whyNotReady);
   }
 
   private SourceRegionClients otherRegions() {
-    var client = new SourceControlPortClient(signer, grantKeys, certificate.keyManagers());
+    var client =
+        new SourceControlPortClient(
+            runtime, signer, grantKeys, network.control().apply(certificate));
     SourceDataKeyProvider granted = new SourceDataKeyProvider(sources, client, grantedKeys);
     return new SourceRegionClients(
         sources, granted, new SourceManifestCache(sources, client), client, blockClient, links);
   }
 
-  private BlockPortContent content(CommittedSnapshots snapshots) {
-    return BlockPortContent.of(snapshots, patches, memory.relays(), directives.sendLimit());
-  }
-
-  private UserTransferDispatcher transfers(
-      TransferSetupHandler announcements,
-      UnfinishedSnapshots unfinished,
-      CommittedSnapshots snapshots,
-      PatchBufferPool pool) {
-    return new UserTransferDispatcher(
-        vertx,
-        announcements,
-        new UploadHandler(unfinished, new DeltaBaseProvider(snapshots), pool, runner),
-        new DownloadHandler(snapshots, runner.metrics()),
-        memory);
+  private AgentServers.Content content(
+      Dependencies parts, CommittedSnapshots snapshots, UploadHandler uploads) {
+    var callers = new AgentAuthenticator(agents, tickets, steady);
+    var gate = new TicketAuthorizer(settings.region(), tickets, callers, signer);
+    var setup = new TransferSetupHandler(gate, parts.hosts(), runtime);
+    var downloads = new DownloadHandler(snapshots, runner.metrics());
+    return new AgentServers.Content(
+        gate,
+        certificate,
+        BlockPortContent.of(snapshots, patches, memory.relays(), directives.sendLimit()),
+        new ControlServer.Handlers(gate, snapshots, patches, parts.kms(), parts.hosts()),
+        vertx -> new UserTransferDispatcher(runtime, vertx, setup, uploads, downloads, memory));
   }
 
   void watch(Duration stallTimeout) {
-    store.watch(stallTimeout, suspicions::add);
-    blockServer.watch(suspicions::add);
+    store.watch(runtime, stallTimeout, suspicions::add);
+    servers.blocks.watch(suspicions::add);
     runner.running().watch(stallTimeout);
     patches.watch(stallTimeout);
     storeWatch.tick(runner.running().message(settings.agentId(), settings.region()).isPresent());
@@ -232,18 +216,7 @@ final class AgentServices implements AutoCloseable {
                 reporter.sendBestEffort(
                     new StoreInventory(settings.agentId(), settings.region(), found)),
             settings.limits().strayAge(),
-            clock));
-  }
-
-  private ManagementPort management(
-      RoleMetricsRegistry telemetry, Supplier<Optional<String>> whyNotReady) {
-    return new ManagementPort(
-        certificate -> new ManagementServer(vertx, telemetry, whyNotReady, certificate),
-        () -> LocalAddressResolver.of(settings.management().bindHost()),
-        settings.ports().management(),
-        settings.management().certificate(),
-        clock,
-        telemetry.registry());
+            runtime));
   }
 
   /** Starts the periodic sweep and store check. Calls {@code storeLost} if the store is gone. */
@@ -252,7 +225,7 @@ final class AgentServices implements AutoCloseable {
     housekeeping.repeat(
         "spare",
         settings.limits().sweepPeriod(),
-        () -> store.cache().sweep(store, clock.instant()));
+        () -> store.cache().sweep(store, runtime.instant()));
     housekeeping.repeat("store", StoreMonitor.PERIOD, () -> storeWatch.check(admission, storeLost));
   }
 
@@ -266,7 +239,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   private void expire() {
-    management.rebindIfMoved();
+    servers.management.rebindIfMoved();
     grantedKeys.dropExpired();
     keys.cache().dropExpired();
   }
@@ -294,7 +267,8 @@ final class AgentServices implements AutoCloseable {
   }
 
   LinkProbeScheduler linkProbes(QualifiedAgentId own) {
-    return new LinkProbeScheduler(own, sources, directives::fetchesFrom, links::rateFrom);
+    return new LinkProbeScheduler(
+        network.probes(), own, sources, directives::fetchesFrom, links::rateFrom);
   }
 
   SourceAgentSelector sources() {
@@ -302,7 +276,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   AgentRegistryUpdater addressListener(DirectiveListener next) {
-    var addresses = new AgentRegistryUpdater(agents, steady, new RecordAgeEstimator(clock), next);
+    var addresses = new AgentRegistryUpdater(agents, steady, new RecordAgeEstimator(runtime), next);
     next.observedBy(addresses::onDirective);
     return addresses;
   }
@@ -330,7 +304,7 @@ final class AgentServices implements AutoCloseable {
   Endpoint managementEndpoint() {
     String host = settings.management().bindHost();
     return Endpoint.of(
-        host.equals(settings.bindHost()) ? endpoints.host() : host, management.port());
+        host.equals(settings.bindHost()) ? endpoints.host() : host, servers.management.port());
   }
 
   /** Describes the agent for its registration, with its current free slots and free space. */
@@ -356,7 +330,7 @@ final class AgentServices implements AutoCloseable {
         (long) selfTest.bytesPerSecond(),
         status,
         keyProtection,
-        clock.instant(),
+        runtime.instant(),
         Optional.empty(),
         endpoints.ports().others(),
         Optional.of(true),
@@ -375,26 +349,22 @@ final class AgentServices implements AutoCloseable {
 
   /** Accepts no new requests, and gives running transfers this much time to end. */
   void drain(Duration grace) {
-    BlockingFutures.await(
-        Future.join(blockServer.drain(grace), controlServer.drain(grace)),
-        grace.plus(BlockingFutures.TIMEOUT),
-        "drain the ports");
+    servers.drain(grace);
   }
 
   @Override
   public void close() {
     stop();
     housekeeping.close();
-    management.close();
-    transfers.close();
+    servers.management.close();
+    servers.transfers.close();
     patches.close();
-    BlockingFutures.await(
-        Future.join(blockServer.close(), controlServer.close()), "close the ports");
+    servers.closePorts();
     blockClient.close();
     grantedKeys.close();
     keys.cache().close();
 
-    BlockingFutures.await(vertx.close(), "stop the servers");
+    BlockingFutures.await(servers.vertx.close(), "stop the servers");
     storeLock.close();
   }
 }

@@ -4,7 +4,7 @@ import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.StoreLocation;
-import io.sealift.model.RandomIdSource;
+import io.sealift.model.IdSource;
 
 /**
  * An open store, with the facts found at the agent's start: its identity marker, whether it was
@@ -17,7 +17,7 @@ record OpenedStore(
    * Checks the location and opens its store. Writes a new {@link StoreIdentityFile} if there is no
    * store yet.
    */
-  static OpenedStore at(StoreLocation location, RegionAgentSettings settings)
+  static OpenedStore at(IdSource ids, StoreLocation location, RegionAgentSettings settings)
       throws StoreException {
     boolean isChecked = true;
     try {
@@ -29,7 +29,7 @@ record OpenedStore(
       isChecked = false;
     }
     return new OpenedStore(
-        StoreIdentityFile.open(location, settings.region(), new RandomIdSource()),
+        StoreIdentityFile.open(location, settings.region(), ids),
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
         // Agents can share a bucket only with conditional writes and Vault. If the bucket is

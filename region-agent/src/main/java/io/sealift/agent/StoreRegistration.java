@@ -83,7 +83,7 @@ final class StoreRegistration implements AutoCloseable {
     RetryLoop retries = new RetryLoop(runtime, Backoff.CONNECTION);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
-        return OpenedStore.at(location, settings);
+        return OpenedStore.at(runtime.ids(), location, settings);
       } catch (StoreException e) {
         if (isFirst && e.code().isOutage()) {
           LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("waiting for the store");

@@ -20,8 +20,8 @@ import io.sealift.agent.task.ReadManifestsHandler;
 import io.sealift.agent.task.TaskHandlerRegistry;
 import io.sealift.agent.task.VerifySnapshotsHandler;
 import io.sealift.blocks.patch.PatchBufferPool;
-import io.sealift.model.IdSource;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.RoleRuntime;
 
 /** Creates the handler for each kind of task, with its dependencies. */
 record TaskHandlerFactory(
@@ -31,17 +31,25 @@ record TaskHandlerFactory(
     PatchBufferPool pool,
     AttemptMetrics metrics) {
   TaskHandlerRegistry create(
-      KeyCatalog catalog, TransferMemoryBudget memory, TargetDirectives directives, IdSource ids) {
+      KeyCatalog catalog,
+      TransferMemoryBudget memory,
+      TargetDirectives directives,
+      RoleRuntime runtime) {
     SegmentStore store = unfinished.store();
     DeltaBaseProvider bases = new DeltaBaseProvider(committed);
-    CopySlots slots = new CopySlots(memory.slots(), memory.attempts(), directives::isLimited);
+    CopySlots slots =
+        new CopySlots(runtime, memory.slots(), memory.attempts(), directives::isLimited);
     BlockBufferPool buffers = new BlockBufferPool(memory.attempts());
     return new TaskHandlerRegistry()
         .with(
             TaskMessage.PrepareTarget.class,
             work ->
                 new PrepareTargetHandler(
-                    unfinished.region(), store, unfinished.keys().on(work), sources.grants(), ids))
+                    unfinished.region(),
+                    store,
+                    unfinished.keys().on(work),
+                    sources.grants(),
+                    runtime.ids()))
         .with(
             TaskMessage.CopySegment.class,
             work ->

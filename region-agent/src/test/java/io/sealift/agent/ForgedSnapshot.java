@@ -12,6 +12,7 @@ import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +62,11 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
 
   private UnlockedSnapshot open() throws FailureException {
     return new CommittedSnapshots(
-            region.region, region.services.store(), region.kms, (snapshot, segment) -> {})
+            SystemRuntime.INSTANCE,
+            region.region,
+            region.services.store(),
+            region.kms,
+            (snapshot, segment) -> {})
         .open(id);
   }
 

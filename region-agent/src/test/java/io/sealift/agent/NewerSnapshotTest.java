@@ -22,6 +22,7 @@ import io.sealift.protocol.message.SnapshotVerificationProblem;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +54,11 @@ class NewerSnapshotTest {
             new SnapshotId("s-2"), cluster.imported(north, ID.value(), GEOMETRY, disk));
     snapshots =
         new CommittedSnapshots(
-            north.region, north.services.store(), north.kms, (snapshot, segment) -> {});
+            SystemRuntime.INSTANCE,
+            north.region,
+            north.services.store(),
+            north.kms,
+            (snapshot, segment) -> {});
     file = FakeCoordinator.manifest(north, ID);
   }
 

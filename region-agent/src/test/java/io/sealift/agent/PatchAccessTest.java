@@ -63,7 +63,11 @@ class PatchAccessTest extends WithTwoVersions {
             List.of(new ByteRange(0, HEAD)),
             cluster.pullTicket(versions.source, cluster.south, pair));
     try (BlockClient client =
-            new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, new SimpleMeterRegistry());
+            new BlockClient(
+                BlockConnection::open,
+                signer,
+                BlockConnection.Timeouts.DEFAULT,
+                new SimpleMeterRegistry());
         SegmentResponseBody body =
             client.pull(cluster.north.registration(), pull, StopSignal.NONE)) {
       ByteBuffer head = ByteBuffer.allocate(HEAD);

@@ -35,6 +35,7 @@ import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.WrappedKey;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.TransferTicket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -324,10 +325,15 @@ class PatchedCopyTest extends WithTwoVersions {
     TestRegion north = cluster.north;
     SegmentStore store = north.services.store();
     return new PatchService(
+        SystemRuntime.INSTANCE,
         new CommittedSnapshots(
-            north.region, store, new FaultyKeys(north.kms, fault), (snapshot, segment) -> {}),
+            SystemRuntime.INSTANCE,
+            north.region,
+            store,
+            new FaultyKeys(north.kms, fault),
+            (snapshot, segment) -> {}),
         store.cache(),
-        new PatchBufferPool(64 << 20),
+        new PatchBufferPool(SystemRuntime.INSTANCE, 64 << 20),
         16 << 20,
         new SimpleMeterRegistry());
   }

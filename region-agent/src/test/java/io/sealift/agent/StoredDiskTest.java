@@ -4,6 +4,7 @@ import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,11 @@ class StoredDiskTest extends DiskContract {
   @Override
   Disk open() throws FailureException {
     return new CommittedSnapshots(
-            north.region, north.services.store(), north.kms, (id, segment) -> {})
+            SystemRuntime.INSTANCE,
+            north.region,
+            north.services.store(),
+            north.kms,
+            (id, segment) -> {})
         .disk(snapshot());
   }
 

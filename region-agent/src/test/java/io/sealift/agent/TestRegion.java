@@ -89,7 +89,9 @@ final class TestRegion implements AutoCloseable {
             RegionAgentSettings.Limits.DEFAULT,
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
-    OpenedStore store = OpenedStore.at(settings.storeLocation(new SimpleMeterRegistry()), settings);
+    OpenedStore store =
+        OpenedStore.at(
+            new RandomIdSource(), settings.storeLocation(new SimpleMeterRegistry()), settings);
     this.access =
         new HostAuthorizer(
             region,

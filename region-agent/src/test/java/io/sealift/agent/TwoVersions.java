@@ -17,6 +17,7 @@ import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -219,7 +220,11 @@ final class TwoVersions implements AutoCloseable {
 
   static CommittedSnapshots snapshots(TestRegion region) {
     return new CommittedSnapshots(
-        region.region, region.services.store(), region.kms, (snapshot, segment) -> {});
+        SystemRuntime.INSTANCE,
+        region.region,
+        region.services.store(),
+        region.kms,
+        (snapshot, segment) -> {});
   }
 
   /** The north's patch of a segment between its own two versions. */

@@ -21,6 +21,7 @@ import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,7 +109,11 @@ class VaultOutageIT {
     List<SnapshotId> suspected = new ArrayList<>();
     CommittedSnapshots snapshots =
         new CommittedSnapshots(
-            north.region, north.services.store(), north.kms, (id, segment) -> suspected.add(id));
+            SystemRuntime.INSTANCE,
+            north.region,
+            north.services.store(),
+            north.kms,
+            (id, segment) -> suspected.add(id));
     assertThat(cluster.exported(north, DISK, GEOMETRY)).isEqualTo(disk);
     try (Disk open = snapshots.disk(DISK)) {
       open.read(0, 0, new byte[4096]);

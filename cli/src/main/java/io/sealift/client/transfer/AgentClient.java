@@ -30,6 +30,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.cipher.TransferCipher;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
@@ -168,7 +169,10 @@ public final class AgentClient {
     try (AgentDataStream wire = AgentDataStream.open(ready, path, timeouts());
         SealedChannel channel =
             new SealedChannel(
-                wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {
+                SystemRuntime.INSTANCE,
+                wire,
+                TransferCipher.ofClient(key),
+                AgentClient::requireNoInterrupt)) {
       work.on(channel);
     } catch (RefusedByPeerException e) {
       throw refusal(e);

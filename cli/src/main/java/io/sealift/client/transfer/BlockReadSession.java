@@ -10,6 +10,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.protocol.message.BlockBitmap;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.cipher.TransferCipher;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -61,6 +62,7 @@ public final class BlockReadSession implements AutoCloseable {
       boolean isReusable = false;
       try (SealedChannel channel =
           new SealedChannel(
+              SystemRuntime.INSTANCE,
               new AgentDataStream(connection),
               TransferCipher.ofClient(request.answerKey(key)),
               AgentClient::requireNoInterrupt)) {

@@ -18,6 +18,7 @@ import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -332,7 +333,12 @@ public final class DiskDownload {
             list.orElseThrow().require(source.hashes());
             try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(geometry.blockSizeBytes())) {
               SegmentReceiver receiver =
-                  new SegmentReceiver(source.hashes(), writer, buffer, channel.whileWorking());
+                  new SegmentReceiver(
+                      SystemRuntime.INSTANCE,
+                      source.hashes(),
+                      writer,
+                      buffer,
+                      channel.whileWorking());
               receiver.take(version);
               receiver.fetch(receiver.missing(), source);
             }

@@ -81,7 +81,7 @@ public final class ImageUpload {
     long total = disks.stream().mapToLong(disk -> disk.hashes().dataBytes()).sum();
     moving.keySet().retainAll(open);
     done.set(total - open.stream().mapToLong(this::bytes).sum());
-    PatchBufferPool pool = new PatchBufferPool(PATCH_BYTES);
+    PatchBufferPool pool = new PatchBufferPool(SystemRuntime.INSTANCE, PATCH_BYTES);
     List<UploadPatchSender> patches = new ArrayList<>();
     for (HashedDisk disk : disks) {
       patches.add(

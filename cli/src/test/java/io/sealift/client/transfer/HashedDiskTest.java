@@ -8,6 +8,7 @@ import io.sealift.blocks.transfer.UploadPatchSender;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -35,7 +36,8 @@ class HashedDiskTest {
       bytes[3 * BLOCK] = 2;
       Files.write(path, bytes);
 
-      try (UploadPatchSender patch = disk.patch(new SnapshotId("s-1"), new PatchBufferPool(0), 0)) {
+      try (UploadPatchSender patch =
+          disk.patch(new SnapshotId("s-1"), new PatchBufferPool(SystemRuntime.INSTANCE, 0), 0)) {
         assertThat(disk.hashes().contains(disk.sender(0, patch).hashes())).isTrue();
         assertThatThrownBy(() -> disk.sender(1, patch))
             .hasMessage(path + " changed during the import");

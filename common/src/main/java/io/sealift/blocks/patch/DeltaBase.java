@@ -6,10 +6,12 @@ import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.LocalBlockSource;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.runtime.schedule.Time;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +29,11 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
    */
   private static final long ALLOWED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private record OpenDisk(Disk disk, Opener opener) {}
+  private record OpenDisk(Disk disk, Opener opener, LongSupplier nanoTime) {}
 
   private final Optional<OpenDisk> opened;
 
-  private long allowedAtNanos = System.nanoTime();
+  private long allowedAtNanos;
   private boolean isWithdrawn;
 
   private int skippedSegment = -1;
@@ -58,6 +60,11 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
 
   private DeltaBase(Optional<OpenDisk> opened) {
     this.opened = opened;
+    this.allowedAtNanos = nanoTime();
+  }
+
+  private long nanoTime() {
+    return opened.isPresent() ? opened.get().nanoTime().getAsLong() : 0;
   }
 
   /** Returns an empty base, for a transfer without an older version. */
@@ -73,11 +80,12 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
    * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  public static DeltaBase open(Opener opener, SnapshotGeometry newer) throws FailureException {
+  public static DeltaBase open(Time time, Opener opener, SnapshotGeometry newer)
+      throws FailureException {
     try {
       Disk disk = opener.open();
       if (disk.geometry().hasSameBlocksAs(newer)) {
-        return new DeltaBase(Optional.of(new OpenDisk(disk, opener)));
+        return new DeltaBase(Optional.of(new OpenDisk(disk, opener, time::nanoTime)));
       }
       disk.close();
     } catch (FailureException e) {
@@ -89,7 +97,7 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
 
   /** Wraps an open disk, which must have the same block and segment sizes as the newer disk. */
   public static DeltaBase of(Disk disk) {
-    return new DeltaBase(Optional.of(new OpenDisk(disk, () -> disk)));
+    return new DeltaBase(Optional.of(new OpenDisk(disk, () -> disk, () -> 0)));
   }
 
   /**
@@ -100,10 +108,10 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
    *     KEY_SERVICE_UNAVAILABLE}
    */
   public boolean isPresent() throws FailureException {
-    if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
+    if (opened.isPresent() && !isWithdrawn && nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
       try {
         opened.get().opener().open().close();
-        allowedAtNanos = System.nanoTime();
+        allowedAtNanos = nanoTime();
       } catch (FailureException e) {
         requireNoOutage(e);
         log(e);

@@ -3,6 +3,7 @@ package io.sealift.blocks.patch;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.Time;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.Queue;
  * whole processor. Waiting callers get buffers in FIFO order. Safe for use by many threads.
  */
 public final class PatchBufferPool {
+  private final Time time;
   private final int count;
   private final Deque<PatchBuffers> unused = new ArrayDeque<>();
   private final Map<PatchBuffers, StopSignal> lent = new HashMap<>();
@@ -24,7 +26,8 @@ public final class PatchBufferPool {
    * Creates a pool with one set of buffers per processor, or fewer if they would exceed {@code
    * memoryBytes}.
    */
-  public PatchBufferPool(long memoryBytes) {
+  public PatchBufferPool(Time time, long memoryBytes) {
+    this.time = time;
     this.count =
         (int)
             Math.max(
@@ -82,7 +85,6 @@ public final class PatchBufferPool {
     notifyAll();
   }
 
-  @SuppressWarnings("WaitNotInLoop") // borrow() calls this method in a loop.
   private synchronized Optional<PatchBuffers> poll(StopSignal stop) throws InterruptedException {
     if (Thread.currentThread().equals(waiting.peek())
         && lent.values().stream().filter(user -> !user.isGivenUp()).count() < count) {
@@ -90,7 +92,7 @@ public final class PatchBufferPool {
       lent.put(buffers, stop);
       return Optional.of(buffers);
     }
-    wait(StopSignal.CHECK_MILLIS);
+    time.waitOn(this, StopSignal.CHECK);
     return Optional.empty();
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.blocks.transfer;
 
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.Time;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -27,7 +28,12 @@ public final class LinkSpeedEstimator {
 
   private record Measured(boolean isSlow, long atNanos) {}
 
+  private final Time time;
   private volatile Optional<Measured> measured = Optional.empty();
+
+  public LinkSpeedEstimator(Time time) {
+    this.time = time;
+  }
 
   /**
    * Chooses between a patch and whole blocks for one transfer over this link.
@@ -43,13 +49,13 @@ public final class LinkSpeedEstimator {
       return SendMode.PATCH;
     }
     return measured
-        .filter(last -> last.isSlow() || System.nanoTime() - last.atNanos() < KEPT_NANOS)
+        .filter(last -> last.isSlow() || time.nanoTime() - last.atNanos() < KEPT_NANOS)
         .map(last -> last.isSlow() ? SendMode.PATCH : SendMode.UNCHANGED)
         .orElse(SendMode.UNKNOWN);
   }
 
   void measured(boolean isSlow) {
-    measured = Optional.of(new Measured(isSlow, System.nanoTime()));
+    measured = Optional.of(new Measured(isSlow, time.nanoTime()));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.runtime.schedule.Time;
 import io.sealift.security.cipher.TransferCipher;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -118,6 +119,7 @@ public final class SealedChannel implements AutoCloseable {
    */
   private record Frame(Kind kind, int length, long nanos) {}
 
+  final Time time;
   private final ByteTransport wire;
   private final TransferCipher cipher;
   private final StopSignal stop;
@@ -125,18 +127,21 @@ public final class SealedChannel implements AutoCloseable {
   private byte[] arrived = {};
   private LongConsumer storedListener = bytes -> {};
   private long awaitedNanos;
-  private long lastSentNanos = System.nanoTime();
+  private long lastSentNanos;
 
   // Double buffering: one array is filled while the connection sends the other.
   private byte[] filled = {};
   private byte[] sending = {};
 
   /** Creates a channel. Closing it closes the cipher, but not the underlying connection. */
-  public SealedChannel(ByteTransport wire, TransferCipher cipher, StopSignal stop) {
-    this(wire, cipher, stop, MAX_WORK);
+  public SealedChannel(Time time, ByteTransport wire, TransferCipher cipher, StopSignal stop) {
+    this(time, wire, cipher, stop, MAX_WORK);
   }
 
-  SealedChannel(ByteTransport wire, TransferCipher cipher, StopSignal stop, Duration maxWork) {
+  SealedChannel(
+      Time time, ByteTransport wire, TransferCipher cipher, StopSignal stop, Duration maxWork) {
+    this.time = time;
+    this.lastSentNanos = time.nanoTime();
     this.maxWork = maxWork;
     this.wire = wire;
     this.cipher = cipher;
@@ -160,7 +165,7 @@ public final class SealedChannel implements AutoCloseable {
     System.arraycopy(associated, 0, frame, 0, HEADER_BYTES);
     cipher.seal(associated, plain, length, frame, HEADER_BYTES);
     wire.write(ByteBuffer.wrap(frame).position(frameLength(length)));
-    lastSentNanos = System.nanoTime();
+    lastSentNanos = time.nanoTime();
   }
 
   private static int frameLength(int length) {
@@ -262,7 +267,7 @@ public final class SealedChannel implements AutoCloseable {
   /** Throws if the receiver has refused the transfer. A sender calls this between two blocks. */
   void requireNoRefusal() throws FailureException {
     stop.check();
-    awaitedNanos = System.nanoTime();
+    awaitedNanos = time.nanoTime();
     while (wire.hasInput()) {
       requireProgress();
       Frame frame = read(MAX_MESSAGE_BYTES);
@@ -273,7 +278,7 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   private Frame next(int maxBytes) throws FailureException {
-    awaitedNanos = System.nanoTime();
+    awaitedNanos = time.nanoTime();
     Frame frame = read(maxBytes);
     while (isWait(frame)) {
       requireProgress();
@@ -287,7 +292,7 @@ public final class SealedChannel implements AutoCloseable {
    * waiting forever, by sending keep-alives or a trickle of bytes.
    */
   private void requireProgress() throws FailureException {
-    if (System.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
+    if (time.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
       throw new FailureException(
           FailureCode.SOURCE_UNREACHABLE,
           "the other side has made no progress for %d minutes".formatted(maxWork.toMinutes()));
@@ -320,7 +325,7 @@ public final class SealedChannel implements AutoCloseable {
     stop.check();
     byte[] header = new byte[HEADER_BYTES];
     wire.read(header, HEADER_BYTES, stop);
-    long began = System.nanoTime();
+    long began = time.nanoTime();
     Kind kind =
         Arrays.stream(Kind.values())
             .filter(each -> each.code == header[0])
@@ -344,7 +349,7 @@ public final class SealedChannel implements AutoCloseable {
           waiting.check();
           requireProgress();
         });
-    return new Frame(kind, length, System.nanoTime() - began);
+    return new Frame(kind, length, time.nanoTime() - began);
   }
 
   private byte[] open(Frame frame) throws FailureException {
@@ -367,7 +372,7 @@ public final class SealedChannel implements AutoCloseable {
   public StopSignal whileWorking() {
     return () -> {
       stop.check();
-      if (System.nanoTime() - lastSentNanos > SILENT_NANOS) {
+      if (time.nanoTime() - lastSentNanos > SILENT_NANOS) {
         send(Kind.WAIT, new byte[0]);
       }
     };

@@ -11,9 +11,13 @@ import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.Time;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,11 +47,15 @@ public final class SegmentReceiver {
    */
   private static final int MEASUREMENTS = 2;
 
+  private final Time time;
   private final BlockHashes hashes;
   private final BlockSet blocks;
   private final SegmentWriter writer;
   private final VerifiedBlockBuffer buffer;
   private final StopSignal stop;
+
+  /** Guards the buffer and the writer. It is no monitor, because its holder waits for the store. */
+  private final Lock lock = new ReentrantLock();
 
   /**
    * The blocks written so far. The set has a separate lock, so that a thread that applies a patch
@@ -61,7 +69,12 @@ public final class SegmentReceiver {
    * @param buffer the caller must wipe it afterwards
    */
   public SegmentReceiver(
-      BlockHashes hashes, SegmentWriter writer, VerifiedBlockBuffer buffer, StopSignal stop) {
+      Time time,
+      BlockHashes hashes,
+      SegmentWriter writer,
+      VerifiedBlockBuffer buffer,
+      StopSignal stop) {
+    this.time = time;
     this.hashes = hashes;
     this.blocks = hashes.blocks();
     this.writer = writer;
@@ -82,14 +95,19 @@ public final class SegmentReceiver {
    * @throws FailureException if the writer fails, the work is stopped, or the store or key service
    *     has an outage; a block that does not match is no failure
    */
-  public synchronized void take(LocalBlockSource local) throws FailureException {
-    for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
-      stop.check();
-      // Hash the block itself, instead of trusting its stored hash. Another region could have
-      // forged both, if it has the older version's data key and can write to its bucket.
-      if (buffer.tryLoad(hashes, block, into -> local.readFrame(blocks.segment(), block, into))) {
-        write();
+  public void take(LocalBlockSource local) throws FailureException {
+    lock();
+    try {
+      for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
+        stop.check();
+        // Hash the block itself, instead of trusting its stored hash. Another region could have
+        // forged both, if it has the older version's data key and can write to its bucket.
+        if (buffer.tryLoad(hashes, block, into -> local.readFrame(blocks.segment(), block, into))) {
+          write();
+        }
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -143,20 +161,25 @@ public final class SegmentReceiver {
    * @throws FailureException if the writer fails, the work is stopped, or the store or key service
    *     has an outage; a block that does not match is no failure
    */
-  public synchronized boolean apply(
-      PatchWindow unit, PatchApplier applier, PatchBuffers.Lender lender) throws FailureException {
-    lender.lend(
-        buffers -> {
-          try {
-            writeMatching(unit.blocks(), applier.apply(unit, buffers));
-          } catch (MessageFormatException e) {
-            LOGGER
-                .atWarn()
-                .addKeyValue("reason", e.getMessage())
-                .log("a unit is refused, fetching its blocks whole");
-          }
-        });
-    return missing().and(unit.blocks().toBitSet()).isEmpty();
+  public boolean apply(PatchWindow unit, PatchApplier applier, PatchBuffers.Lender lender)
+      throws FailureException {
+    lock();
+    try {
+      lender.lend(
+          buffers -> {
+            try {
+              writeMatching(unit.blocks(), applier.apply(unit, buffers));
+            } catch (MessageFormatException e) {
+              LOGGER
+                  .atWarn()
+                  .addKeyValue("reason", e.getMessage())
+                  .log("a unit is refused, fetching its blocks whole");
+            }
+          });
+      return missing().and(unit.blocks().toBitSet()).isEmpty();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void writeMatching(BlockSet part, byte[] all) throws FailureException {
@@ -192,16 +215,27 @@ public final class SegmentReceiver {
     }
   }
 
-  private synchronized void accept(int block, VerifiedBlockBuffer.FrameReader frame)
-      throws FailureException {
-    buffer.load(hashes, block, frame);
-    write();
+  private void accept(int block, VerifiedBlockBuffer.FrameReader frame) throws FailureException {
+    lock();
+    try {
+      buffer.load(hashes, block, frame);
+      write();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void write() throws FailureException {
     writer.write(buffer);
     synchronized (written) {
       written.set(buffer.number());
+    }
+  }
+
+  private void lock() throws FailureException {
+    if (!lock.tryLock()) {
+      // A check of the stop signal is a sign of life, and would hide a holder that hangs.
+      InterruptibleWaits.lock(time, lock, StopSignal.NONE);
     }
   }
 }

@@ -67,7 +67,7 @@ public final class UploadPatchSender implements AutoCloseable {
 
   private Optional<DeltaBaseIndex> older(SealedChannel channel, SegmentSender.Meter meter)
       throws FailureException, MessageFormatException {
-    InterruptibleWaits.lock(lock, channel.whileWorking());
+    InterruptibleWaits.lock(channel.time, lock, channel.whileWorking());
     try {
       for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
         channel.send(Kind.QUESTION, next.get());

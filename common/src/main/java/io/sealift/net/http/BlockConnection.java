@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>The stop signal, an interrupt or a timeout ends any wait. All connection errors are reported
  * as {@code SOURCE_UNREACHABLE}. Confined to one thread at a time.
  */
-public final class BlockConnection implements AutoCloseable {
+public final class BlockConnection implements PullConnection {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockConnection.class);
   private static final String LINE_END = "\r\n";
   private static final Pattern CHUNK_SIZE = Pattern.compile("\\p{XDigit}{1,8}");
@@ -104,16 +104,17 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
+  @Override
   public Endpoint endpoint() {
     return endpoint;
   }
 
-  /** How long it took to connect, which is one round trip. */
+  @Override
   public long roundTripNanos() {
     return roundTripNanos;
   }
 
-  /** Whether the connection broke before the response began, as if the server closed it as idle. */
+  @Override
   public boolean wasStale() {
     return broken && !answered;
   }
@@ -139,11 +140,7 @@ public final class BlockConnection implements AutoCloseable {
     return String.join(LINE_END, lines) + LINE_END + LINE_END;
   }
 
-  /**
-   * Sends the {@linkplain #head request line and headers} of one or more requests.
-   *
-   * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
-   */
+  @Override
   public void send(String heads, StopSignal stop) throws FailureException {
     answered = false;
     write(stop, ascii(heads));
@@ -193,11 +190,7 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /**
-   * Reads the status line and headers of the next response. Read the previous body first.
-   *
-   * @throws FailureException with {@code SOURCE_UNREACHABLE} if no valid head arrives in time
-   */
+  @Override
   public ResponseHead readHead(StopSignal stop) throws FailureException {
     // Use one deadline for all headers, so that a slow sender cannot block the caller forever.
     long since = System.nanoTime();
@@ -213,10 +206,7 @@ public final class BlockConnection implements AutoCloseable {
     return head.get();
   }
 
-  /**
-   * Fills the buffer from the response's body. @throws FailureException with {@code
-   * SOURCE_UNREACHABLE} if the body ends early or stalls
-   */
+  @Override
   public void readFully(ByteBuffer target, StopSignal stop) throws FailureException {
     int limit = target.limit();
     try {
@@ -297,7 +287,7 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Whether received bytes are still buffered. The connection must then not be reused. */
+  @Override
   public boolean hasUnreadBytes() {
     return arrived.hasRemaining();
   }
@@ -362,7 +352,7 @@ public final class BlockConnection implements AutoCloseable {
     stop.check();
   }
 
-  /** Creates a {@code SOURCE_UNREACHABLE} failure that names the endpoint and this reason. */
+  @Override
   public FailureException failure(String reason) {
     return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason));
   }

@@ -3,7 +3,9 @@ package io.sealift.runtime.schedule;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 
 /** Blocking wait methods that a {@link StopSignal} or a thread interrupt can cancel. */
@@ -20,24 +22,15 @@ public final class InterruptibleWaits {
   }
 
   /**
-   * A blocking wait with a timeout, such as for a lock. It is called repeatedly, and the stop
-   * signal is checked between the calls.
-   */
-  @FunctionalInterface
-  public interface Event {
-    /** Waits for at most this many milliseconds. Returns whether the event has happened. */
-    boolean await(long millis) throws InterruptedException;
-  }
-
-  /**
    * Waits for the event, and checks the signal meanwhile.
    *
    * @throws FailureException with the stop signal's code, or with {@code AGENT_STOPPING} after an
    *     interrupt
    */
-  public static void await(Event event, StopSignal stop) throws FailureException {
+  public static void await(Time time, Time.TimedWait event, StopSignal stop)
+      throws FailureException {
     try {
-      while (!event.await(StopSignal.CHECK_MILLIS)) {
+      while (!time.await(event, StopSignal.CHECK)) {
         stop.check();
       }
     } catch (InterruptedException e) {
@@ -51,7 +44,33 @@ public final class InterruptibleWaits {
    * @throws FailureException with the stop signal's code, or with {@code AGENT_STOPPING} after an
    *     interrupt
    */
-  public static void lock(Lock lock, StopSignal stop) throws FailureException {
-    await(millis -> lock.tryLock(millis, TimeUnit.MILLISECONDS), stop);
+  public static void lock(Time time, Lock lock, StopSignal stop) throws FailureException {
+    await(time, lock::tryLock, stop);
+  }
+
+  /**
+   * Waits for at most {@link StopSignal#CHECK}, and returns whether {@code result} has ended in any
+   * way.
+   */
+  public static boolean endsSoon(Time time, CompletableFuture<?> result)
+      throws InterruptedException {
+    try {
+      var unused = time.get(result, StopSignal.CHECK);
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      return result.isDone();
+    }
+  }
+
+  /** Waits until {@code result} has ended in any way, or until {@code stop} ends the wait. */
+  public static void awaitEnd(Time time, CompletableFuture<?> result, StopSignal stop)
+      throws FailureException {
+    try {
+      while (!endsSoon(time, result)) {
+        stop.check();
+      }
+    } catch (InterruptedException e) {
+      throw agentStopping(e);
+    }
   }
 }

@@ -20,4 +20,15 @@ public interface Scheduler {
 
   /** Works as {@link CompletableFuture#orTimeout}. */
   <T> CompletableFuture<T> orTimeout(CompletableFuture<T> result, Duration timeout);
+
+  /** Runs {@code work} on a new thread, which ends with it. */
+  default void start(String name, Runnable work) {
+    Worker thread = worker(name);
+    thread.once(
+        () -> {
+          try (thread) {
+            work.run();
+          }
+        });
+  }
 }

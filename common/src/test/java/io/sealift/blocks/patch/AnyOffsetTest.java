@@ -10,6 +10,7 @@ import io.sealift.blocks.patch.MemoryPatch.Knowledge;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -86,7 +87,8 @@ class AnyOffsetTest {
                 new PatchInstruction(1, 5 * PAGE),
                 new PatchInstruction(BLOCK - 1, PatchInstruction.ZEROS)));
     try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(BLOCK)) {
-      return new SegmentReceiver(claimed.hashes(0), block -> {}, buffer, StopSignal.NONE)
+      return new SegmentReceiver(
+              SystemRuntime.INSTANCE, claimed.hashes(0), block -> {}, buffer, StopSignal.NONE)
           .apply(
               MemoryPatch.unit(claimed.geometry(), 1, plan, new byte[0]),
               new PatchApplier(older.asOlder(), reuse, StopSignal.NONE),

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class PatchBufferPoolTest {
-  private final PatchBufferPool pool = new PatchBufferPool(0);
+  private final PatchBufferPool pool = new PatchBufferPool(SystemRuntime.INSTANCE, 0);
 
   private static final StopSignal CANCELLED =
       () -> {
@@ -31,8 +32,9 @@ class PatchBufferPoolTest {
   @Test
   void theMemoryAndTheProcessorsLimitTheCount() {
     assertThat(pool.count()).isEqualTo(1);
-    assertThat(new PatchBufferPool(2L * PatchBuffers.MAX_BYTES - 1).count()).isEqualTo(1);
-    assertThat(new PatchBufferPool(Long.MAX_VALUE).count())
+    assertThat(new PatchBufferPool(SystemRuntime.INSTANCE, 2L * PatchBuffers.MAX_BYTES - 1).count())
+        .isEqualTo(1);
+    assertThat(new PatchBufferPool(SystemRuntime.INSTANCE, Long.MAX_VALUE).count())
         .isEqualTo(Runtime.getRuntime().availableProcessors());
   }
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +28,7 @@ class WithdrawnOlderVersionTest {
           }
           return disk.disk();
         };
-    try (DeltaBase older = DeltaBase.open(opener, disk.geometry())) {
+    try (DeltaBase older = DeltaBase.open(SystemRuntime.INSTANCE, opener, disk.geometry())) {
       assertThat(older.read(0, new byte[PAGE], 0, PAGE)).isEqualTo(PAGE);
 
       isDisabled.set(true);
@@ -51,7 +52,7 @@ class WithdrawnOlderVersionTest {
           }
           return disk.disk();
         };
-    try (DeltaBase older = DeltaBase.open(opener, disk.geometry())) {
+    try (DeltaBase older = DeltaBase.open(SystemRuntime.INSTANCE, opener, disk.geometry())) {
       isDown.set(true);
       await()
           .pollInSameThread()

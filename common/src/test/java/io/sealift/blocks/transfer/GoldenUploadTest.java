@@ -9,6 +9,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.cipher.TransferCipher;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,7 +46,11 @@ class GoldenUploadTest {
     byte[] written = new byte[disk().length];
 
     try (SealedChannel channel =
-            new SealedChannel(bodies, TransferCipher.ofAgent(counting(32)), StopSignal.NONE);
+            new SealedChannel(
+                SystemRuntime.INSTANCE,
+                bodies,
+                TransferCipher.ofAgent(counting(32)),
+                StopSignal.NONE);
         DeltaBase version = older(older)) {
       ChannelSegmentSource source = new ChannelSegmentSource(channel, GEOMETRY, 0, bytes -> {});
       try {
@@ -89,7 +94,7 @@ class GoldenUploadTest {
     }
     return kind.equals("none")
         ? DeltaBase.none()
-        : DeltaBase.open(() -> new FileDisk(older, GEOMETRY), GEOMETRY);
+        : DeltaBase.open(SystemRuntime.INSTANCE, () -> new FileDisk(older, GEOMETRY), GEOMETRY);
   }
 
   private static byte[] golden(String name) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.transfer.LinkSpeedEstimator.SendMode;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LinkSpeedEstimatorTest {
   private static final int BLOCK = 512 << 10;
 
-  private final LinkSpeedEstimator link = new LinkSpeedEstimator();
+  private final LinkSpeedEstimator link = new LinkSpeedEstimator(SystemRuntime.INSTANCE);
 
   @ParameterizedTest
   @CsvSource({"AUTO, PATCH", "PLAIN, UNCHANGED", "COMPACT, PATCH", "FULL, UNCHANGED"})

@@ -14,6 +14,7 @@ import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.cipher.TransferCipher;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -73,7 +74,8 @@ final class MemoryTransfer {
         CompletableFuture.runAsync(this::send, work -> new Thread(work).start());
     try (MemoryLink.End wire = link.receiver;
         SealedChannel channel =
-            new SealedChannel(wire, TransferCipher.ofClient(KEY), StopSignal.NONE)) {
+            new SealedChannel(
+                SystemRuntime.INSTANCE, wire, TransferCipher.ofClient(KEY), StopSignal.NONE)) {
       ChannelSegmentSource source =
           new ChannelSegmentSource(
               channel, newer.disk().geometry(), 0, bytes -> receivedBytes += bytes);
@@ -89,13 +91,14 @@ final class MemoryTransfer {
   private void send() {
     try (MemoryLink.End wire = link.sender;
         SealedChannel channel =
-            new SealedChannel(wire, TransferCipher.ofAgent(KEY), StopSignal.NONE);
+            new SealedChannel(
+                SystemRuntime.INSTANCE, wire, TransferCipher.ofAgent(KEY), StopSignal.NONE);
         Disk disk = newer.stored();
         UploadPatchSender patch =
             new UploadPatchSender(
                 MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES),
                 newer::hashes,
-                new PatchBufferPool(0),
+                new PatchBufferPool(SystemRuntime.INSTANCE, 0),
                 1 << 20)) {
       var unused =
           new SegmentSender(disk, newer.hashes(0), Optional.of(patch).filter(own -> makesUnits))
@@ -121,7 +124,11 @@ final class MemoryTransfer {
 
   static SegmentReceiver receiver(ChannelSegmentSource source, SegmentWriter writer) {
     return new SegmentReceiver(
-        source.hashes(), writer, new VerifiedBlockBuffer(MemoryDisk.BLOCK), StopSignal.NONE);
+        SystemRuntime.INSTANCE,
+        source.hashes(),
+        writer,
+        new VerifiedBlockBuffer(MemoryDisk.BLOCK),
+        StopSignal.NONE);
   }
 
   /** The steps of an agent that receives an import. */
@@ -133,7 +140,7 @@ final class MemoryTransfer {
       throws FailureException {
     SegmentReceiver receiver = receiver(source, writer);
     receiver.take(older);
-    if (receiver.wantsPatch(source, new LinkSpeedEstimator(), way)) {
+    if (receiver.wantsPatch(source, new LinkSpeedEstimator(SystemRuntime.INSTANCE), way)) {
       source.patch(receiver, older, MemoryPatch.PAGES, new PatchBuffers()::lend, StopSignal.NONE);
     }
     receiver.fetch(receiver.missing(), source);

@@ -17,6 +17,7 @@ import io.sealift.blocks.transfer.SealedChannel.Kind;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.cipher.TransferCipher;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -138,12 +139,16 @@ class SealedChannelTest {
   }
 
   private SealedChannel agent(byte[] key) {
-    return new SealedChannel(link.sender, TransferCipher.ofAgent(key), StopSignal.NONE);
+    return new SealedChannel(
+        SystemRuntime.INSTANCE, link.sender, TransferCipher.ofAgent(key), StopSignal.NONE);
   }
 
   private SealedChannel client() {
     return new SealedChannel(
-        link.receiver, TransferCipher.ofClient(MemoryTransfer.KEY), StopSignal.NONE);
+        SystemRuntime.INSTANCE,
+        link.receiver,
+        TransferCipher.ofClient(MemoryTransfer.KEY),
+        StopSignal.NONE);
   }
 
   private static void assertAltered(ThrowingCallable receiving) {
@@ -216,6 +221,7 @@ class SealedChannelTest {
     agent.send(Kind.DONE, new byte[0]);
     SealedChannel client =
         new SealedChannel(
+            SystemRuntime.INSTANCE,
             link.receiver,
             TransferCipher.ofClient(MemoryTransfer.KEY),
             StopSignal.NONE,

@@ -16,6 +16,7 @@ import io.sealift.blocks.transfer.LinkSpeedEstimator.SendMode;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -129,7 +130,7 @@ class SegmentReceiverTest {
           throw new FailureException(FailureCode.SOURCE_GONE, "gone");
         };
 
-    try (DeltaBase version = DeltaBase.open(gone, newer.geometry())) {
+    try (DeltaBase version = DeltaBase.open(SystemRuntime.INSTANCE, gone, newer.geometry())) {
       assertThat(version.isPresent()).isFalse();
     }
   }
@@ -231,7 +232,7 @@ class SegmentReceiverTest {
   void aLinkIsSlowOnlyIfTwoBlocksWereSlow(
       long firstMillis, long secondMillis, int measured, boolean isSlow) {
     Iterator<Long> millis = List.of(firstMillis, secondMillis).iterator();
-    LinkSpeedEstimator link = new LinkSpeedEstimator();
+    LinkSpeedEstimator link = new LinkSpeedEstimator(SystemRuntime.INSTANCE);
 
     new MemoryTransfer(newer)
         .run(

@@ -9,6 +9,7 @@ import io.sealift.blocks.transfer.LinkSpeedEstimator.SendMode;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,7 +56,7 @@ class StoredFramesTest {
 
   @Test
   void tinyFramesThatArriveAtOnceSayNothingAboutTheLink() {
-    LinkSpeedEstimator link = new LinkSpeedEstimator();
+    LinkSpeedEstimator link = new LinkSpeedEstimator(SystemRuntime.INSTANCE);
 
     assertThat(measuredBlocks(link, 0)).isEqualTo(16);
     assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.UNKNOWN);
@@ -64,7 +65,7 @@ class StoredFramesTest {
   /** Otherwise a disk with few changes in each segment would never be sent as a patch. */
   @Test
   void tinyFramesThatTakeLongShowASlowLink() {
-    LinkSpeedEstimator link = new LinkSpeedEstimator();
+    LinkSpeedEstimator link = new LinkSpeedEstimator(SystemRuntime.INSTANCE);
 
     assertThat(measuredBlocks(link, 50)).isEqualTo(2);
     assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.PATCH);

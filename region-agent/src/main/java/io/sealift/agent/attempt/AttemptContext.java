@@ -15,6 +15,7 @@ import io.sealift.protocol.message.ReportMessage.RunningAttempt;
 import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.security.ticket.TicketVerifier;
 import java.util.function.BooleanSupplier;
 
@@ -28,6 +29,7 @@ import java.util.function.BooleanSupplier;
 public final class AttemptContext implements StopSignal {
   /** What all attempts of an agent share. */
   public record Dependencies(
+      RoleRuntime runtime,
       AgentId agentId,
       TargetDirectives directives,
       TicketVerifier tickets,
@@ -35,7 +37,7 @@ public final class AttemptContext implements StopSignal {
       BooleanSupplier stopping) {
     /** Returns a copy of these dependencies that attaches its reports to the given trace. */
     public Dependencies in(TraceParent trace) {
-      return new Dependencies(agentId, directives, tickets, reporter.in(trace), stopping);
+      return new Dependencies(runtime, agentId, directives, tickets, reporter.in(trace), stopping);
     }
   }
 
@@ -73,6 +75,10 @@ public final class AttemptContext implements StopSignal {
   }
 
   /** The id of this attempt, which is part of its files' names. */
+  public RoleRuntime runtime() {
+    return dependencies.runtime();
+  }
+
   public AttemptId attempt() {
     return attempt;
   }

@@ -8,6 +8,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.Time;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.SiteMetricNames;
 import java.util.EnumMap;
@@ -38,8 +39,8 @@ public final class AttemptMetrics {
     }
   }
 
-  public StageTimer startTimer() {
-    return new StageTimer(stages);
+  public StageTimer startTimer(Time time) {
+    return new StageTimer(time, stages);
   }
 
   public Timer durations(String kind, String outcome) {

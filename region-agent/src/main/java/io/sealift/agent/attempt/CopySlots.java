@@ -4,12 +4,12 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * threads.
  */
 public final class CopySlots {
+  private final Time time;
   private final int count;
   private final int mostBeside;
   private final Predicate<CopyJobId> isLimited;
@@ -35,7 +36,8 @@ public final class CopySlots {
    * @param mostBeside how many rate-limited attempts may run without using a slot
    * @param isLimited whether a job has a rate limit now; must not block
    */
-  public CopySlots(int count, int mostBeside, Predicate<CopyJobId> isLimited) {
+  public CopySlots(Time time, int count, int mostBeside, Predicate<CopyJobId> isLimited) {
+    this.time = time;
     if (count < 1) {
       throw new IllegalArgumentException("copy slots must be at least 1: " + count);
     }
@@ -68,7 +70,7 @@ public final class CopySlots {
   /** Returns whether a slot is free. If none is, first waits this long for an attempt to end. */
   public synchronized boolean awaitFree(Duration timeout) throws InterruptedException {
     if (free() <= 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, timeout.toNanos());
+      time.waitOn(this, timeout);
     }
     return free() > 0;
   }
@@ -92,7 +94,7 @@ public final class CopySlots {
     try {
       while (free() <= 0 || !self.equals(waiting.peek())) {
         stop.check();
-        wait(StopSignal.CHECK_MILLIS);
+        time.waitOn(this, StopSignal.CHECK);
       }
       take(job, stop);
     } catch (InterruptedException e) {

@@ -12,6 +12,7 @@ import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,7 +72,9 @@ public final class RunningAttempts {
   }
 
   private Stream<Attempt> running() {
-    return attempts.values().stream().filter(attempt -> !attempt.context.isGivenUp());
+    return attempts.values().stream()
+        .filter(attempt -> !attempt.context.isGivenUp())
+        .sorted(Comparator.comparing(attempt -> attempt.context.attempt().value()));
   }
 
   private Stream<Attempt> stuck() {

@@ -2,6 +2,7 @@ package io.sealift.agent.attempt;
 
 import io.micrometer.core.instrument.Counter;
 import io.sealift.protocol.message.StageTimes;
+import io.sealift.runtime.schedule.Time;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -33,22 +34,25 @@ public final class StageTimer {
     }
   }
 
+  private final Time time;
   private final Map<Stage, Counter> seconds;
   private final Map<Stage, Long> nanos = new EnumMap<>(Stage.class);
-  private long lapNanos = System.nanoTime();
+  private long lapNanos;
 
-  StageTimer(Map<Stage, Counter> seconds) {
+  StageTimer(Time time, Map<Stage, Counter> seconds) {
+    this.time = time;
+    this.lapNanos = time.nanoTime();
     this.seconds = seconds;
   }
 
   /** A timer for work other than a copy. Its times go into no metric. */
-  public static StageTimer unreported() {
-    return new StageTimer(Map.of());
+  public static StageTimer unreported(Time time) {
+    return new StageTimer(time, Map.of());
   }
 
   /** Adds the time since the last lap to this stage. */
   public synchronized void lap(Stage stage) {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     nanos.merge(stage, now - lapNanos, Long::sum);
     Counter counter = seconds.get(stage);
     if (counter != null) {
@@ -73,5 +77,10 @@ public final class StageTimer {
 
   private long millis(Stage stage) {
     return TimeUnit.NANOSECONDS.toMillis(nanos.getOrDefault(stage, 0L));
+  }
+
+  /** The clock that measures the stages. */
+  public Time time() {
+    return time;
   }
 }

@@ -11,6 +11,7 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.message.TargetDirective;
+import io.sealift.runtime.schedule.Time;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,17 +22,21 @@ import org.jspecify.annotations.Nullable;
  * attempts share. Safe for use by many threads.
  */
 public final class TargetDirectives {
+  private final Time time;
   private final RegionId region;
   private final Map<CopyJobId, TargetDirective> directives = new ConcurrentHashMap<>();
   private final Map<CopyJobId, RateLimiter> rateLimiters = new ConcurrentHashMap<>();
 
   private final Map<String, String> unusable = new ConcurrentHashMap<>();
   private final String regionKey;
-  private final RegionRateLimiter regionLimit = new RegionRateLimiter();
-  private final SendRateLimiter sendLimit = new SendRateLimiter(System::nanoTime);
+  private final RegionRateLimiter regionLimit;
+  private final SendRateLimiter sendLimit;
   private volatile Optional<RegionId> hub = Optional.empty();
 
-  public TargetDirectives(RegionId region) {
+  public TargetDirectives(Time time, RegionId region) {
+    this.time = time;
+    this.regionLimit = new RegionRateLimiter(time);
+    this.sendLimit = new SendRateLimiter(time::nanoTime);
     this.region = region;
     this.regionKey =
         new DirectiveMessage.RegionDirective(
@@ -115,7 +120,7 @@ public final class TargetDirectives {
    * unlimited.
    */
   public RegionRateLimiter limitFrom(RegionId source) {
-    return source.equals(region) ? new RegionRateLimiter() : regionLimit;
+    return source.equals(region) ? new RegionRateLimiter(time) : regionLimit;
   }
 
   public SendRateLimiter sendLimit() {
@@ -156,6 +161,7 @@ public final class TargetDirectives {
 
   /** Returns the rate limiter that this agent's transfers for the job share. */
   public RateLimiter rateLimiter(CopyJobId job) {
-    return rateLimiters.computeIfAbsent(job, id -> new RateLimiter(of(id).maxBytesPerSecond()));
+    return rateLimiters.computeIfAbsent(
+        job, id -> new RateLimiter(time, of(id).maxBytesPerSecond()));
   }
 }

@@ -40,11 +40,6 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
 
   private static final int MAX_USER_TRANSFERS = 48;
 
-  /** Returns a budget based on this JVM's maximum heap size. */
-  public static TransferMemoryBudget ofProcess(int wantedSlots) {
-    return new TransferMemoryBudget(Runtime.getRuntime().maxMemory(), wantedSlots);
-  }
-
   /** Bytes of heap for copies from other agents. */
   long copies() {
     return heapBytes / 4;

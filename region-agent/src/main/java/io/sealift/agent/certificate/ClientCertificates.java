@@ -7,8 +7,8 @@ import io.sealift.security.tls.TlsCertificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -27,7 +27,7 @@ public final class ClientCertificates {
    * agents pin its SHA-256 hash from the agent's registration, so its issuer and names do not
    * matter.
    */
-  public static TlsCertificate create(AgentId agentId, Clock clock) {
+  public static TlsCertificate create(AgentId agentId, InstantSource clock) {
     return CertificateAuthority.selfSigned(agentId.value(), clock.instant(), VALID);
   }
 

@@ -15,24 +15,18 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.http.BufferedResponse;
-import io.sealift.net.http.HttpCall;
-import io.sealift.net.http.PinnedTlsClientCache;
 import io.sealift.protocol.message.AgentErrorResponse;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import javax.net.ssl.KeyManagerFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.CompletionException;
 
 /**
  * Requests the data keys and manifests of snapshots from agents of the source region, and answers
@@ -44,7 +38,6 @@ public final class SourceControlPortClient {
   /** The path prefix for manifests, which is followed by the snapshot's id. */
   public static final String MANIFESTS = "/v1/manifests/";
 
-  private static final Logger LOGGER = LoggerFactory.getLogger(SourceControlPortClient.class);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
   /**
@@ -55,9 +48,29 @@ public final class SourceControlPortClient {
 
   private static final int MAX_GRANT_BYTES = 4096;
 
+  private final RoleRuntime runtime;
   private final AgentSigner signer;
   private final GrantKeyPair grantKeys;
-  private final PinnedTlsClientCache clients;
+  private final Transport transport;
+
+  /** One call of a control port. The timeout limits the wait for the start of the response. */
+  public record Request(
+      AgentRegistered agent,
+      SignedRequestFields call,
+      Map<String, String> headers,
+      Duration timeout) {
+    /** Leaves out the headers, because they contain the ticket. */
+    @Override
+    public String toString() {
+      return call.toString();
+    }
+  }
+
+  /** Sends requests. Cancelling the result ends the call. */
+  @FunctionalInterface
+  public interface Transport {
+    CompletableFuture<BufferedResponse> fetch(Request request, byte[] body, int maxAnswerBytes);
+  }
 
   /**
    * Creates a client for requests to other agents.
@@ -67,8 +80,9 @@ public final class SourceControlPortClient {
    * @param certificate presents the certificate that this agent registered
    */
   public SourceControlPortClient(
-      AgentSigner signer, GrantKeyPair grantKeys, KeyManagerFactory certificate) {
-    this.clients = new PinnedTlsClientCache(certificate.getKeyManagers());
+      RoleRuntime runtime, AgentSigner signer, GrantKeyPair grantKeys, Transport transport) {
+    this.runtime = runtime;
+    this.transport = transport;
     this.signer = signer;
     this.grantKeys = grantKeys;
   }
@@ -86,12 +100,12 @@ public final class SourceControlPortClient {
   public DataKey request(
       AgentRegistered agent, String ticket, DataKeyId expected, TraceParent trace, StopSignal stop)
       throws FailureException {
-    HttpCall request =
+    Request request =
         request(agent, new SignedRequestFields("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
     return open(
         grantKeys,
         agent.agentId(),
-        answer(agent, request.fetch(new byte[0], MAX_GRANT_BYTES), stop),
+        answer(agent, transport.fetch(request, new byte[0], MAX_GRANT_BYTES), stop),
         ticket,
         expected);
   }
@@ -111,7 +125,8 @@ public final class SourceControlPortClient {
     SignedRequestFields call = new SignedRequestFields("GET", MANIFESTS + snapshot, ticket);
     return answer(
         agent,
-        request(agent, call, trace, ANSWER_TIMEOUT).fetch(new byte[0], ManifestCodec.MAX_LENGTH),
+        transport.fetch(
+            request(agent, call, trace, ANSWER_TIMEOUT), new byte[0], ManifestCodec.MAX_LENGTH),
         stop);
   }
 
@@ -131,7 +146,7 @@ public final class SourceControlPortClient {
       TraceParent trace,
       StopSignal stop)
       throws FailureException {
-    HttpCall request =
+    Request request =
         request(
             agent,
             new SignedRequestFields("POST", FingerprintReply.PATH + snapshot, ticket),
@@ -139,7 +154,9 @@ public final class SourceControlPortClient {
             BODY_TIMEOUT);
     return question(
         answer(
-            agent, request.fetch(reply.encode(), 2 * FingerprintExchange.MAX_OUTLINE_BYTES), stop));
+            agent,
+            transport.fetch(request, reply.encode(), 2 * FingerprintExchange.MAX_OUTLINE_BYTES),
+            stop));
   }
 
   static Optional<byte[]> question(String answer) throws FailureException {
@@ -165,7 +182,7 @@ public final class SourceControlPortClient {
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   public record FingerprintQuestion(byte[] question) {}
 
-  private HttpCall request(
+  private Request request(
       AgentRegistered agent, SignedRequestFields call, TraceParent trace, Duration timeout) {
     Map<String, String> headers =
         Map.of(
@@ -175,50 +192,39 @@ public final class SourceControlPortClient {
             signer.header(call),
             TraceParent.HEADER,
             trace.header());
-    return clients.request(agent, call.method(), call.path(), headers, timeout);
+    return new Request(agent, call, headers, timeout);
   }
 
-  private static String answer(
+  private String answer(
       AgentRegistered agent, CompletableFuture<BufferedResponse> sent, StopSignal stop)
       throws FailureException {
-    BufferedResponse response =
-        await(sent.orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS), agent, stop);
+    BufferedResponse response = await(runtime.orTimeout(sent, BODY_TIMEOUT), agent, stop);
     if (response.status() != 200) {
       throw refused(agent.agentId(), response.status(), response.text());
     }
     return response.text();
   }
 
-  private static BufferedResponse await(
+  private BufferedResponse await(
       CompletableFuture<BufferedResponse> answer, AgentRegistered agent, StopSignal stop)
       throws FailureException {
     try {
-      while (true) {
-        stop.check();
-        try {
-          return answer.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-          // Keep waiting: this short timeout only lets the loop check the stop signal.
-          LOGGER
-              .atTrace()
-              .addKeyValue("agentId", agent.agentId())
-              .log("still waiting for an answer");
-        }
-      }
-    } catch (ExecutionException e) {
+      stop.check();
+      InterruptibleWaits.awaitEnd(runtime, answer, stop);
+      return answer.join();
+    } catch (CompletionException e) {
       throw new FailureException(
           FailureCode.SOURCE_UNREACHABLE,
           "cannot ask agent %s at %s: %s"
               .formatted(agent.agentId(), agent.controlEndpoint(), reason(e)),
           e);
-    } catch (InterruptedException e) {
-      throw InterruptibleWaits.agentStopping(e);
+
     } finally {
       answer.cancel(true);
     }
   }
 
-  private static String reason(ExecutionException e) {
+  private static String reason(CompletionException e) {
     Throwable cause = e.getCause() == null ? e : e.getCause();
     return cause instanceof IOException && cause.getMessage() != null
         ? cause.getMessage()

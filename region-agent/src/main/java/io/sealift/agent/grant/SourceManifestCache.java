@@ -15,10 +15,10 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +30,7 @@ public final class SourceManifestCache {
   private final SourceControlPortClient client;
 
   // Holds futures, so that an attempt waiting for another thread's fetch can still be stopped.
-  private final AsyncCache<SnapshotId, VerifiedManifest> known =
-      ManifestCache.limited(VerifiedManifest::manifest).buildAsync();
+  private final AsyncCache<SnapshotId, VerifiedManifest> known;
 
   /** A source snapshot's verified manifest, and its decrypted segment hashes. */
   public record VerifiedManifest(Manifest manifest, DiskHashes hashes) {}
@@ -39,6 +38,7 @@ public final class SourceManifestCache {
   public SourceManifestCache(SourceAgentSelector agents, SourceControlPortClient client) {
     this.agents = agents;
     this.client = client;
+    this.known = ManifestCache.limited(agents.runtime(), VerifiedManifest::manifest).buildAsync();
   }
 
   /**
@@ -75,12 +75,9 @@ public final class SourceManifestCache {
     }
   }
 
-  private static @Nullable VerifiedManifest await(
+  private @Nullable VerifiedManifest await(
       CompletableFuture<VerifiedManifest> other, StopSignal stop) throws FailureException {
-    while (!other.isDone()) {
-      stop.check();
-      other.copy().completeOnTimeout(null, StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS).join();
-    }
+    InterruptibleWaits.awaitEnd(agents.runtime(), other, stop);
     return other.join();
   }
 

@@ -108,7 +108,10 @@ public final class TaskConsumer implements AutoCloseable {
     this.pace = capacity.pace();
     this.places =
         new CopySlots(
-            capacity.slots() + AHEAD, AgentMessage.LIMITED_BESIDE_SLOTS, capacity.isLimited());
+            runtime,
+            capacity.slots() + AHEAD,
+            AgentMessage.LIMITED_BESIDE_SLOTS,
+            capacity.isLimited());
     this.workers = runtime.threads("slot");
     this.fetching = new TaskFetcher(kafka, runtime, new SlotWorkers(), stopped, health, pace);
   }

@@ -8,22 +8,23 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,20 +60,10 @@ public final class LinkProbeScheduler implements AutoCloseable {
   private final Function<RegionId, Optional<Long>> rates;
   private final Map<RegionId, Result> results = new ConcurrentSkipListMap<>();
   private final Set<RegionId> running = ConcurrentHashMap.newKeySet();
-  private final Worker timer = SystemRuntime.INSTANCE.worker("link-probes");
-  private final ThreadPoolExecutor threads =
-      new ThreadPoolExecutor(
-          THREADS,
-          THREADS,
-          1,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          work -> {
-            Thread thread = new Thread(work, "link-probe");
-            thread.setDaemon(true);
-            return thread;
-          },
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker timer;
+  private final BiFunction<AgentRegistered, Boolean, LinkProbeResult> ports;
+  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+  private final Semaphore threads = new Semaphore(THREADS);
   private final AtomicBoolean isReportWanted = new AtomicBoolean(true);
   private volatile Optional<ViewMessage.PeerList> peers = Optional.empty();
   private List<LinkProbeResult> reported = List.of();
@@ -87,6 +78,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
    * @param rates how fast this agent last received from a region
    */
   public LinkProbeScheduler(
+      BiFunction<AgentRegistered, Boolean, LinkProbeResult> ports,
       QualifiedAgentId own,
       SourceAgentSelector sources,
       Predicate<RegionId> isNeeded,
@@ -95,7 +87,8 @@ public final class LinkProbeScheduler implements AutoCloseable {
     this.sources = sources;
     this.isNeeded = isNeeded;
     this.rates = rates;
-    threads.allowCoreThreadTimeOut(true);
+    this.ports = ports;
+    this.timer = sources.runtime().worker("link-probes");
   }
 
   /**
@@ -125,9 +118,20 @@ public final class LinkProbeScheduler implements AutoCloseable {
             isReportWanted.set(true);
           }
           boolean rests = isResting.getAsBoolean();
-          check(agent -> PortProbe.of(agent, !rests || hasBadBlockPort(agent)), threads, rests)
+          check(agent -> ports.apply(agent, !rests || hasBadBlockPort(agent)), waiting::add, rests)
               .ifPresent(reporter);
+          for (int left = waiting.size(); left > 0 && threads.tryAcquire(); left--) {
+            sources.runtime().start("link-probe", this::probeWaiting);
+          }
         });
+  }
+
+  private void probeWaiting() {
+    try {
+      Stream.generate(waiting::poll).takeWhile(Objects::nonNull).forEach(Runnable::run);
+    } finally {
+      threads.release();
+    }
   }
 
   /**
@@ -245,6 +249,6 @@ public final class LinkProbeScheduler implements AutoCloseable {
   @Override
   public void close() {
     timer.close();
-    threads.shutdownNow();
+    waiting.clear();
   }
 }

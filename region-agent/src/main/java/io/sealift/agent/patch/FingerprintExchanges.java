@@ -17,6 +17,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.runtime.schedule.Time;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,16 +64,18 @@ final class FingerprintExchanges implements AutoCloseable {
    */
   private final Set<RegionId> busy = ConcurrentHashMap.newKeySet();
 
-  private final Cache<PatchService.VersionPair, Entry> entries =
-      Caffeine.newBuilder()
-          .maximumSize(MAX)
-          .expireAfterAccess(KEPT)
-          .executor(Runnable::run)
-          .<PatchService.VersionPair, Entry>removalListener(
-              (pair, entry, cause) -> Objects.requireNonNull(entry).survey().close())
-          .build();
+  private final Cache<PatchService.VersionPair, Entry> entries;
 
-  FingerprintExchanges(TransferCache spare) {
+  FingerprintExchanges(Time time, TransferCache spare) {
+    this.entries =
+        Caffeine.newBuilder()
+            .ticker(time::nanoTime)
+            .maximumSize(MAX)
+            .expireAfterAccess(KEPT)
+            .executor(Runnable::run)
+            .<PatchService.VersionPair, Entry>removalListener(
+                (pair, entry, cause) -> Objects.requireNonNull(entry).survey().close())
+            .build();
     this.spare = spare;
   }
 

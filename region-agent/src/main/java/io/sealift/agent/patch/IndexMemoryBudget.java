@@ -4,8 +4,8 @@ import io.sealift.blocks.patch.DeltaBaseIndex;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.Time;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -19,11 +19,13 @@ final class IndexMemoryBudget {
 
   private static final int KIB = 1024;
 
+  private final Time time;
   private final int totalKib;
   private final Semaphore free;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  IndexMemoryBudget(long bytes) {
+  IndexMemoryBudget(Time time, long bytes) {
+    this.time = time;
     this.totalKib = (int) Math.min(Integer.MAX_VALUE, bytes / KIB);
     this.free = new Semaphore(totalKib);
   }
@@ -48,7 +50,7 @@ final class IndexMemoryBudget {
                 Math.min(maxBytes(), DeltaBaseIndex.bytesFor(dataBytes)) / KIB);
     waiting.incrementAndGet();
     try {
-      InterruptibleWaits.await(millis -> free.tryAcquire(kib, millis, TimeUnit.MILLISECONDS), stop);
+      InterruptibleWaits.await(time, (timeout, unit) -> free.tryAcquire(kib, timeout, unit), stop);
     } finally {
       waiting.decrementAndGet();
     }

@@ -15,6 +15,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +47,11 @@ final class PatchComputation {
 
   /** The resources that all patch computations of an agent share. */
   record Dependencies(
-      TransferCache spare, PatchBufferPool pool, IndexMemoryBudget memory, Counter madeSegments) {}
+      RoleRuntime runtime,
+      TransferCache spare,
+      PatchBufferPool pool,
+      IndexMemoryBudget memory,
+      Counter madeSegments) {}
 
   private final PatchInputs order;
   private final Dependencies tools;
@@ -197,7 +201,7 @@ final class PatchComputation {
 
   private void makeNext(DeltaBaseIndex pages, long segmentBytes, StopSignal stop)
       throws FailureException {
-    long busyAt = System.nanoTime();
+    long busyAt = tools.runtime().nanoTime();
     // Compute unrequested segments ahead only while the transfer cache has room, so that they do
     // not evict patch files that sites have not fetched yet.
     boolean hasRoom = tools.spare().hasRoom(segmentBytes);
@@ -207,13 +211,13 @@ final class PatchComputation {
       if (next.isPresent()) {
         queue.finish(next.getAsInt(), make(next.getAsInt(), pages, stop));
         hasRoom = tools.spare().hasRoom(segmentBytes);
-        busyAt = System.nanoTime();
+        busyAt = tools.runtime().nanoTime();
       } else if (queue.endIfIdle(
-          tools.memory().isWanted() || System.nanoTime() - busyAt > IDLE.toNanos())) {
+          tools.memory().isWanted() || tools.runtime().nanoTime() - busyAt > IDLE.toNanos())) {
         return;
       } else {
         try {
-          queue.pause();
+          queue.pause(tools.runtime());
         } catch (InterruptedException e) {
           throw InterruptibleWaits.agentStopping(e);
         }
@@ -249,12 +253,13 @@ final class PatchComputation {
   private void onAllProcessors(Work work, StopSignal stop) throws FailureException {
     CountDownLatch ended = new CountDownLatch(tools.pool().count());
     for (int number = 1; number <= tools.pool().count(); number++) {
-      start(Thread.currentThread().getName() + "-" + number, () -> work(work), ended::countDown);
+      start("patch-" + order.newer() + "-" + number, () -> work(work), ended::countDown);
     }
     // Wait for all workers, and keep this thread from being reported as hung. After a failure, the
     // workers end when they next check their stop signal.
     InterruptibleWaits.await(
-        millis -> ended.await(millis, TimeUnit.MILLISECONDS),
+        tools.runtime(),
+        ended::await,
         () -> workers.stream().filter(stop::equals).forEach(own -> own.silentSeconds.set(0)));
     stop.check();
   }
@@ -263,18 +268,17 @@ final class PatchComputation {
    * Starts a daemon thread that runs {@code work} and then {@code afterwards}, even if {@code work}
    * throws.
    */
-  static void start(String name, Runnable work, Runnable afterwards) {
-    Thread thread =
-        new Thread(
+  void start(String name, Runnable work, Runnable afterwards) {
+    tools
+        .runtime()
+        .start(
+            name,
             () -> {
               try {
                 work.run();
               } finally {
                 afterwards.run();
               }
-            },
-            name);
-    thread.setDaemon(true);
-    thread.start();
+            });
   }
 }

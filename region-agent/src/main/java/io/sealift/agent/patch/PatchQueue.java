@@ -2,6 +2,7 @@ package io.sealift.agent.patch;
 
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.Time;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -81,9 +82,8 @@ final class PatchQueue {
   }
 
   /** Waits briefly until a segment is requested or finished. */
-  @SuppressWarnings("WaitNotInLoop") // The caller loops.
-  synchronized void pause() throws InterruptedException {
-    wait(StopSignal.CHECK_MILLIS);
+  synchronized void pause(Time time) throws InterruptedException {
+    time.waitOn(this, StopSignal.CHECK);
   }
 
   /**

@@ -16,6 +16,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TransferTicket;
 import java.nio.file.Files;
@@ -53,6 +54,7 @@ public final class PatchService implements AutoCloseable {
    * @param indexBytes the heap budget for the page indexes of older versions
    */
   public PatchService(
+      RoleRuntime runtime,
       CommittedSnapshots snapshots,
       TransferCache spare,
       PatchBufferPool pool,
@@ -61,11 +63,12 @@ public final class PatchService implements AutoCloseable {
     this.snapshots = snapshots;
     this.tools =
         new PatchComputation.Dependencies(
+            runtime,
             spare,
             pool,
-            new IndexMemoryBudget(indexBytes),
+            new IndexMemoryBudget(runtime, indexBytes),
             meters.counter(MetricNames.PATCH_SEGMENTS));
-    this.surveys = new FingerprintExchanges(spare);
+    this.surveys = new FingerprintExchanges(runtime, spare);
   }
 
   /**
@@ -92,7 +95,7 @@ public final class PatchService implements AutoCloseable {
     }
     Path file = tools.spare().patch(pair.newer(), segment, pair.older());
     // Touch the file for the cache's LRU eviction. This fails on a read-only disk.
-    if (file.toFile().setLastModified(System.currentTimeMillis()) || Files.exists(file)) {
+    if (file.toFile().setLastModified(tools.runtime().millis()) || Files.exists(file)) {
       return CompletableFuture.completedFuture(file);
     }
     return make(
@@ -118,7 +121,7 @@ public final class PatchService implements AutoCloseable {
     PatchComputation job = new PatchComputation(order, tools);
     CompletableFuture<Void> made = job.queue().want(segment).orElseThrow();
     jobs.put(pair, job);
-    PatchComputation.start("patch-" + pair.newer(), job::run, () -> ended(pair, job));
+    job.start("patch-" + pair.newer(), job::run, () -> ended(pair, job));
     return made;
   }
 

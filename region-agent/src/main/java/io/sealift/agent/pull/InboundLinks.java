@@ -7,6 +7,7 @@ import io.sealift.agent.attempt.TransferMemoryBudget;
 import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.schedule.Time;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,11 +34,13 @@ public final class InboundLinks {
 
   private static final int MAX_JOBS = 256;
 
+  private final Time time;
   private final Map<RegionId, Link> links = new ConcurrentHashMap<>();
   private final Semaphore further;
   private final PartialReads partialReads;
 
-  public InboundLinks(TransferMemoryBudget memory) {
+  public InboundLinks(Time time, TransferMemoryBudget memory) {
+    this.time = time;
     this.further = new Semaphore(memory.furtherConnections());
     this.partialReads = new PartialReads(memory.partialReads());
   }
@@ -55,7 +58,7 @@ public final class InboundLinks {
                 Caffeine.newBuilder()
                     .maximumSize(MAX_JOBS)
                     .executor(Runnable::run)
-                    .build(job -> new LinkSpeedEstimator()),
+                    .build(job -> new LinkSpeedEstimator(time)),
                 new ThroughputEstimator(),
                 new ReentrantLock()));
   }

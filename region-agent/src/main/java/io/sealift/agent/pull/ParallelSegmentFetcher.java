@@ -97,7 +97,7 @@ final class ParallelSegmentFetcher {
       BlockSet part = takePart(ownPartBytes());
       while (part.isEmpty() && !parts.open().isEmpty()) {
         context.check();
-        wait(StopSignal.CHECK_MILLIS);
+        context.runtime().waitOn(this, StopSignal.CHECK);
         part = takePart(ownPartBytes());
       }
       return part;

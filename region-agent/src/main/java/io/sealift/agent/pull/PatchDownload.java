@@ -27,7 +27,6 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -205,7 +204,7 @@ public final class PatchDownload implements AutoCloseable {
 
   private byte[] awaitHead(String path, byte[] secret) throws FailureException {
     byte[] bytes = new byte[PatchTable.length(pull.wanted().geometry(), pull.segment())];
-    RetryLoop pauses = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
+    RetryLoop pauses = new RetryLoop(context.runtime(), Backoff.POLL);
     for (int surveys = 0; ; ) {
       try {
         pull.askPatchMaker();
@@ -242,7 +241,7 @@ public final class PatchDownload implements AutoCloseable {
     FingerprintResponder answers =
         new FingerprintResponder(base().version(), PageHasher.of(secret), base().reuse(), context);
     Lock turn = pull.link().survey();
-    InterruptibleWaits.lock(turn, context);
+    InterruptibleWaits.lock(context.runtime(), turn, context);
     try {
       Optional<byte[]> question = send(FingerprintReply.to(new byte[0], new byte[0], secret));
       while (question.isPresent()) {

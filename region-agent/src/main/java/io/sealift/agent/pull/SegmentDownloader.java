@@ -19,11 +19,11 @@ import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +54,7 @@ public final class SegmentDownloader implements AutoCloseable {
 
   private final SourceRegionClients sources;
   private final AttemptContext context;
+  private final RoleRuntime runtime;
   private final SegmentRequest wanted;
   private final StageTimer timer;
   private final StopSignal stop;
@@ -70,9 +71,9 @@ public final class SegmentDownloader implements AutoCloseable {
    * A random seed for choosing the source agent. Reusing it sends all requests to the same agent,
    * which then reads the segment from its bucket only once.
    */
-  private long order = ThreadLocalRandom.current().nextLong();
+  private long order;
 
-  private long receivedAtNanos = System.nanoTime();
+  private long receivedAtNanos;
 
   public SegmentDownloader(
       SourceRegionClients sources,
@@ -97,6 +98,9 @@ public final class SegmentDownloader implements AutoCloseable {
     this.rate = new PullRateLimiter(context, wanted.source().region(), timer, stop);
     this.receivedBytes = receivedBytes;
     this.needed = List.of();
+    this.runtime = context.runtime();
+    this.order = runtime.random().nextLong();
+    this.receivedAtNanos = runtime.nanoTime();
   }
 
   /** Returns a downloader of the same segment for another thread. Both share a byte counter. */
@@ -188,7 +192,7 @@ public final class SegmentDownloader implements AutoCloseable {
   }
 
   private void received(long bytes) {
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     link().rate().arrived(bytes, receivedAtNanos, now);
     receivedAtNanos = now;
     timer.lap(StageTimer.Stage.NETWORK);
@@ -275,7 +279,7 @@ public final class SegmentDownloader implements AutoCloseable {
 
   private void chooseAgentAgain() {
     disconnect();
-    order = ThreadLocalRandom.current().nextLong();
+    order = runtime.random().nextLong();
   }
 
   /** Decrypts and verifies a downloaded block. */
@@ -319,21 +323,21 @@ public final class SegmentDownloader implements AutoCloseable {
     int count = target.remaining();
     rate.read(count);
     for (int breaks = 0; ; breaks++) {
-      long tried = System.nanoTime();
+      long tried = runtime.nanoTime();
       ByteRange rest = new ByteRange(whole.end() - target.remaining(), whole.end());
       try {
         SegmentResponseBody from = connected(rest);
-        long began = System.nanoTime();
+        long began = runtime.nanoTime();
         from.readFully(target);
         // Scale the time to the whole range, or a resumed read would make the link look fast.
-        lastReadNanos = (System.nanoTime() - began) * whole.length() / rest.length();
-        link().connections().arrived(count, from.roundTripNanos(), System.nanoTime());
+        lastReadNanos = (runtime.nanoTime() - began) * whole.length() / rest.length();
+        link().connections().arrived(count, from.roundTripNanos(), runtime.nanoTime());
         received(count);
         return;
       } catch (FailureException e) {
         // If connecting has timed out, no source agent answers. Then fail now instead of retrying.
         boolean isSilent =
-            body == null && System.nanoTime() - tried > SourceAgentSelector.TIMEOUT.toNanos();
+            body == null && runtime.nanoTime() - tried > SourceAgentSelector.TIMEOUT.toNanos();
         disconnect();
         @Nullable QualifiedAgentId failed = serving;
         if (failed != null) {

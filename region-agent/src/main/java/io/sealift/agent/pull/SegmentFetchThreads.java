@@ -5,6 +5,7 @@ import io.sealift.agent.attempt.LinkConnectionScaler;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.telemetry.TraceScope;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ final class SegmentFetchThreads implements AutoCloseable {
   SegmentFetchThreads(LinkConnectionScaler link, AttemptContext context) {
     this.link = link;
     this.context = context;
-    link.begin(context.head().jobId(), context.attempt(), System.nanoTime());
+    link.begin(context.head().jobId(), context.attempt(), context.runtime().nanoTime());
   }
 
   /**
@@ -57,7 +58,7 @@ final class SegmentFetchThreads implements AutoCloseable {
     threads.add(
         CompletableFuture.runAsync(
             () -> TraceScope.run(context.trace(), () -> run(work)),
-            task -> new Thread(task, name).start()));
+            task -> context.runtime().start(name, task)));
     return true;
   }
 
@@ -110,6 +111,22 @@ final class SegmentFetchThreads implements AutoCloseable {
       last = List.copyOf(threads);
     }
     link.end(context.attempt());
-    last.forEach(CompletableFuture::join);
+    last.forEach(this::join);
+  }
+
+  /** An interrupt must not end this wait, because the thread still uses the attempt's buffers. */
+  private void join(CompletableFuture<Void> thread) {
+    boolean isInterrupted = false;
+    while (!thread.isDone()) {
+      try {
+        var unused = InterruptibleWaits.endsSoon(context.runtime(), thread);
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    thread.join();
   }
 }

@@ -3,10 +3,10 @@ package io.sealift.agent.rate;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.Time;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * Limits a transfer to a rate, which may change while the transfer runs. A caller's bytes are let
@@ -15,12 +15,17 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class RateLimiter {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition rateChanged = lock.newCondition();
-  private long bytesPerSecond;
-  private long freeAtNanos = System.nanoTime();
+  private final Time time;
 
-  public RateLimiter(Optional<Long> bytesPerSecond) {
+  /** A latch and no monitor, because high rates need waits of less than a millisecond. */
+  private CountDownLatch rateChanged = new CountDownLatch(1);
+
+  private long bytesPerSecond;
+  private long freeAtNanos;
+
+  public RateLimiter(Time time, Optional<Long> bytesPerSecond) {
+    this.time = time;
+    this.freeAtNanos = time.nanoTime();
     this.bytesPerSecond = bytesPerSecond.orElse(Long.MAX_VALUE);
   }
 
@@ -28,32 +33,23 @@ public final class RateLimiter {
    * Sets the limit, or removes it if the argument is empty. Also affects threads that are already
    * waiting.
    */
-  public void limit(Optional<Long> newBytesPerSecond) {
-    lock.lock();
-    try {
-      long wanted = Math.max(1, newBytesPerSecond.orElse(Long.MAX_VALUE));
-      if (wanted != bytesPerSecond) {
-        long now = System.nanoTime();
-        long owedNanos = Math.max(0, freeAtNanos - now);
-        // Rescale the outstanding wait to the new rate: at ten times the rate, it takes a tenth of
-        // the time.
-        freeAtNanos = now + (long) (owedNanos * ((double) bytesPerSecond / wanted));
-        bytesPerSecond = wanted;
-        rateChanged.signalAll();
-      }
-    } finally {
-      lock.unlock();
+  public synchronized void limit(Optional<Long> newBytesPerSecond) {
+    long wanted = Math.max(1, newBytesPerSecond.orElse(Long.MAX_VALUE));
+    if (wanted != bytesPerSecond) {
+      long now = time.nanoTime();
+      long owedNanos = Math.max(0, freeAtNanos - now);
+      // Rescale the outstanding wait to the new rate: at ten times the rate, it takes a tenth of
+      // the time.
+      freeAtNanos = now + (long) (owedNanos * ((double) bytesPerSecond / wanted));
+      bytesPerSecond = wanted;
+      rateChanged.countDown();
+      rateChanged = new CountDownLatch(1);
     }
   }
 
   /** The current limit; a very large number if there is none. */
-  public long bytesPerSecond() {
-    lock.lock();
-    try {
-      return bytesPerSecond;
-    } finally {
-      lock.unlock();
-    }
+  public synchronized long bytesPerSecond() {
+    return bytesPerSecond;
   }
 
   /**
@@ -64,37 +60,26 @@ public final class RateLimiter {
    *     interrupt
    */
   public boolean acquire(long bytes, StopSignal stop) throws FailureException {
-    lock.lock();
-    try {
-      boolean waited = false;
-      while (freeAtNanos - System.nanoTime() > 0) {
-        waited = true;
-        stop.check();
-        long waitNanos =
-            Math.min(
-                freeAtNanos - System.nanoTime(),
-                TimeUnit.MILLISECONDS.toNanos(StopSignal.CHECK_MILLIS));
-        await(waitNanos);
+    for (boolean waited = false; ; waited = true) {
+      long owedNanos;
+      CountDownLatch changed;
+      synchronized (this) {
+        long now = time.nanoTime();
+        owedNanos = freeAtNanos - now;
+        if (owedNanos <= 0) {
+          freeAtNanos = now + nanosFor(bytes);
+          return waited;
+        }
+        changed = rateChanged;
       }
-      long now = System.nanoTime();
-      if (freeAtNanos - now < 0) {
-        freeAtNanos = now;
+      stop.check();
+      try {
+        var unused =
+            time.await(
+                changed::await, Duration.ofNanos(Math.min(owedNanos, StopSignal.CHECK.toNanos())));
+      } catch (InterruptedException e) {
+        throw InterruptibleWaits.agentStopping(e);
       }
-      freeAtNanos += nanosFor(bytes);
-      return waited;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  // Ignores the remaining time that awaitNanos returns, because the caller's loop rechecks it.
-  @SuppressWarnings("WaitNotInLoop")
-  private void await(long nanos) throws FailureException {
-    try {
-      long left = rateChanged.awaitNanos(nanos);
-      assert left <= nanos;
-    } catch (InterruptedException e) {
-      throw InterruptibleWaits.agentStopping(e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.sealift.agent.rate;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.Time;
 import java.util.Optional;
 
 /**
@@ -19,8 +20,12 @@ public final class RegionRateLimiter {
 
   private static final int REQUESTS_PER_SECOND = 8;
 
-  private final RateLimiter limiter = new RateLimiter(Optional.empty());
+  private final RateLimiter limiter;
   private volatile boolean isOff;
+
+  public RegionRateLimiter(Time time) {
+    this.limiter = new RateLimiter(time, Optional.empty());
+  }
 
   /** Sets the limit in bytes per second: 0 pauses all pulls, and empty means no limit. */
   public void set(Optional<Long> rate) {

@@ -18,6 +18,7 @@ import io.sealift.net.dial.PortKind;
 import io.sealift.net.http.ByteRange;
 import io.sealift.net.server.PathProbeHandler;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.runtime.schedule.Scheduler;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.Future;
@@ -28,13 +29,13 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -56,11 +57,12 @@ public final class BlockServer extends AgentHttpServer {
   private static final int UNABLE = 409;
 
   /** How long a request waits for a patch: less than the client's read timeout of 15 s. */
-  private static final long PATCH_WAIT_SECONDS = 10;
+  private static final Duration PATCH_WAIT = Duration.ofSeconds(10);
 
   /** The file of a segment, and the part of it that was requested. */
   private record Selection(SnapshotId snapshot, int segment, Path file, ByteRange range) {}
 
+  private final Scheduler timers;
   private final SendfileWatchdog sends = new SendfileWatchdog();
   private final TicketAuthorizer gate;
   private final BlockPortContent content;
@@ -73,12 +75,14 @@ public final class BlockServer extends AgentHttpServer {
 
   /** Creates the server. {@code users} handles user transfers, and returns false for the rest. */
   public BlockServer(
+      Scheduler timers,
       Vertx vertx,
       TicketAuthorizer gate,
       BlockPortContent content,
       Predicate<HttpServerRequest> users,
       MeterRegistry meters) {
     super(vertx, serverOptions());
+    this.timers = timers;
     this.gate = gate;
     this.content = content;
     this.users = users;
@@ -172,11 +176,7 @@ public final class BlockServer extends AgentHttpServer {
       throws HttpRefusalException {
     CompletableFuture<Path> made;
     try {
-      made =
-          content
-              .patches()
-              .get(ticket, kind, segment)
-              .orTimeout(PATCH_WAIT_SECONDS, TimeUnit.SECONDS);
+      made = timers.orTimeout(content.patches().get(ticket, kind, segment), PATCH_WAIT);
     } catch (FailureException e) {
       throw noPatch(e);
     }

@@ -13,14 +13,15 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.Time;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
 
   private static final ByteBuf END = Unpooled.EMPTY_BUFFER;
 
+  private final Time time;
   private final Channel channel;
   private final BlockingQueue<ByteBuf> waiting = new LinkedBlockingQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -73,7 +75,8 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   private ByteBuf current = END;
 
   /** Creates a reader, which the caller must add to the channel's Netty pipeline. */
-  BodyReader(Channel channel) {
+  BodyReader(Time time, Channel channel) {
+    this.time = time;
     this.channel = channel;
   }
 
@@ -94,9 +97,9 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    * Returns a reader that receives the request's body in place of Vert.x. Must be called as soon as
    * the headers have arrived, before Vert.x gets any of the body.
    */
-  public static BodyReader of(HttpServerRequest request) {
+  public static BodyReader of(Time time, HttpServerRequest request) {
     Channel channel = ((ConnectionBase) request.connection()).channel();
-    BodyReader reader = new BodyReader(channel);
+    BodyReader reader = new BodyReader(time, channel);
     // Insert the reader just before Vert.x's handler, which is the last one in the Netty pipeline.
     channel.pipeline().addBefore(channel.pipeline().lastContext().name(), null, reader);
     return reader;
@@ -184,7 +187,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    */
   public void readFully(byte[] target, int length, StopSignal stop) throws FailureException {
     int filled = 0;
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long deadline = time.nanoTime() + TIMEOUT.toNanos();
     while (filled < length) {
       if (!current.isReadable()) {
         next(deadline, stop);
@@ -196,7 +199,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       int count = Math.min(length - filled, current.readableBytes());
       current.readBytes(target, filled, count);
       if (filled / MIN_BYTES != (filled + count) / MIN_BYTES) {
-        deadline = System.nanoTime() + TIMEOUT.toNanos();
+        deadline = time.nanoTime() + TIMEOUT.toNanos();
       }
       filled += count;
     }
@@ -218,7 +221,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       if (next != null) {
         return next;
       }
-      if (System.nanoTime() - deadline > 0) {
+      if (time.nanoTime() - deadline > 0) {
         throw new FailureException(
             FailureCode.SOURCE_UNREACHABLE,
             "less than %d KiB arrived within %d s".formatted(MIN_BYTES >> 10, TIMEOUT.toSeconds()));
@@ -228,7 +231,13 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
 
   private @Nullable ByteBuf poll() throws FailureException {
     try {
-      return waiting.poll(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      AtomicReference<@Nullable ByteBuf> next = new AtomicReference<>();
+      Time.TimedWait arrival =
+          (timeout, unit) -> {
+            next.set(waiting.poll(timeout, unit));
+            return next.get() != null;
+          };
+      return time.await(arrival, StopSignal.CHECK) ? next.get() : null;
     } catch (InterruptedException e) {
       throw InterruptibleWaits.agentStopping(e);
     }

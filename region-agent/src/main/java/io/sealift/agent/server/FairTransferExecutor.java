@@ -1,11 +1,13 @@
 package io.sealift.agent.server;
 
 import io.sealift.net.server.FairShareLimiter;
+import io.sealift.runtime.schedule.Scheduler;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
@@ -17,14 +19,16 @@ final class FairTransferExecutor implements AutoCloseable {
 
   private record QueuedTransfer(Object user, Runnable transfer) {}
 
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(task -> new Thread(task, "user-transfer"));
+  private final Executor threads;
+  private final Set<Thread> busy = new HashSet<>();
+  private boolean isClosed;
   private final FairShareLimiter<Object> runningPlaces;
   private final FairShareLimiter<Object> waitingPlaces = new FairShareLimiter<>(MAX_WAITING);
   private final List<QueuedTransfer> waiting = new ArrayList<>();
   private final List<QueuedTransfer> running = new ArrayList<>();
 
-  FairTransferExecutor(int most) {
+  FairTransferExecutor(Scheduler scheduler, int most) {
+    this.threads = scheduler.threads("user-transfer");
     this.runningPlaces = new FairShareLimiter<>(most);
   }
 
@@ -35,7 +39,7 @@ final class FairTransferExecutor implements AutoCloseable {
    * @param user the key for per-user limits, such as an account id
    */
   synchronized void execute(Object user, Runnable transfer) {
-    if (!waitingPlaces.tryAcquire(user)) {
+    if (isClosed || !waitingPlaces.tryAcquire(user)) {
       throw new RejectedExecutionException("too many transfers at once");
     }
     waiting.add(new QueuedTransfer(user, transfer));
@@ -65,9 +69,11 @@ final class FairTransferExecutor implements AutoCloseable {
   }
 
   private void run(QueuedTransfer started) {
+    setBusy(true);
     try {
       started.transfer().run();
     } finally {
+      setBusy(false);
       release(started.user(), started.transfer());
     }
   }
@@ -78,14 +84,19 @@ final class FairTransferExecutor implements AutoCloseable {
       return;
     }
     runningPlaces.release(user);
-    if (!threads.isShutdown()) {
+    if (!isClosed) {
       startWaiting();
     }
   }
 
   /** Interrupts the running transfers. */
   @Override
-  public void close() {
-    threads.shutdownNow();
+  public synchronized void close() {
+    isClosed = true;
+    busy.forEach(Thread::interrupt);
+  }
+
+  private synchronized void setBusy(boolean isBusy) {
+    var unused = isBusy ? busy.add(Thread.currentThread()) : busy.remove(Thread.currentThread());
   }
 }

@@ -5,6 +5,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.Time;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,13 +25,15 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
   /** The timeout for writing one frame: enough for a block at 2 KB/s. */
   private static final long WRITE_TIMEOUT_SECONDS = 300;
 
+  private final Time time;
   private final Optional<BodyReader> body;
   private final HttpServerResponse response;
   private final StopSignal stop;
   private Future<Void> lastWrite = Future.succeededFuture();
 
   private HttpBodyTransport(
-      Optional<BodyReader> body, HttpServerResponse response, StopSignal stop) {
+      Time time, Optional<BodyReader> body, HttpServerResponse response, StopSignal stop) {
+    this.time = time;
     this.body = body;
     this.response =
         response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream");
@@ -41,16 +44,17 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
    * Creates a transport that reads the request's body and writes the response's body. Must be
    * called before any other thread uses the request.
    */
-  static HttpBodyTransport bothWays(HttpServerRequest request, StopSignal stop) {
+  static HttpBodyTransport bothWays(Time time, HttpServerRequest request, StopSignal stop) {
     return new HttpBodyTransport(
-        Optional.of(BodyReader.of(request)),
+        time,
+        Optional.of(BodyReader.of(time, request)),
         request.response().putHeader(HttpHeaders.CONNECTION, "close"),
         stop);
   }
 
   /** Creates a write-only transport for a request without a body. The connection stays open. */
-  static HttpBodyTransport answerOnly(HttpServerRequest request, StopSignal stop) {
-    return new HttpBodyTransport(Optional.empty(), request.response(), stop);
+  static HttpBodyTransport answerOnly(Time time, HttpServerRequest request, StopSignal stop) {
+    return new HttpBodyTransport(time, Optional.empty(), request.response(), stop);
   }
 
   // Queues this frame before waiting for the previous write. Otherwise a failed wait would
@@ -62,18 +66,18 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
       throw broken("the client closed the connection");
     }
     lastWrite = response.write(ZeroCopyBuffers.written(frame));
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_TIMEOUT_SECONDS);
+    long deadline = time.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_TIMEOUT_SECONDS);
     while (!isWritten(before)) {
       stop.check();
-      if (System.nanoTime() - deadline > 0) {
+      if (time.nanoTime() - deadline > 0) {
         throw broken("the client does not read");
       }
     }
   }
 
-  private static boolean isWritten(CompletableFuture<Void> write) throws FailureException {
+  private boolean isWritten(CompletableFuture<Void> write) throws FailureException {
     try {
-      write.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      time.get(write, StopSignal.CHECK);
       return true;
     } catch (TimeoutException e) {
       return false;

@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.server.PendingTransferRegistry.AnnouncedTransfer;
 import io.sealift.blocks.transfer.BlockReadRequest;
+import io.sealift.runtime.schedule.Time;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,12 +33,17 @@ final class ReadSessions {
    */
   private record Session(AnnouncedTransfer announced, AtomicLongArray used) {}
 
-  private final Cache<String, Session> sessions =
-      Caffeine.newBuilder()
-          .maximumSize(MAX_SESSIONS)
-          .expireAfterAccess(IDLE)
-          .executor(Runnable::run)
-          .build();
+  private final Cache<String, Session> sessions;
+
+  ReadSessions(Time time) {
+    this.sessions =
+        Caffeine.newBuilder()
+            .ticker(time::nanoTime)
+            .maximumSize(MAX_SESSIONS)
+            .expireAfterAccess(IDLE)
+            .executor(Runnable::run)
+            .build();
+  }
 
   void add(String id, AnnouncedTransfer announced) {
     sessions.put(id, new Session(announced, new AtomicLongArray(WINDOW)));

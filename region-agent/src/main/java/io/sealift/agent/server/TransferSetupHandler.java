@@ -12,6 +12,7 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.security.cipher.TransferCipher;
 import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpHeaders;
@@ -34,16 +35,18 @@ public final class TransferSetupHandler {
 
   private static final Pattern SESSION = Pattern.compile("/v1/(reads)/(s-[a-z0-9]{1,32})");
 
-  private final ReadSessions sessions = new ReadSessions();
+  private final ReadSessions sessions;
   private final TicketAuthorizer gate;
   private final HostApiHandler hosts;
   private final IdSource ids;
-  private final PendingTransferRegistry announced = new PendingTransferRegistry(System::nanoTime);
+  private final PendingTransferRegistry announced;
 
-  public TransferSetupHandler(TicketAuthorizer gate, HostApiHandler hosts, IdSource ids) {
+  public TransferSetupHandler(TicketAuthorizer gate, HostApiHandler hosts, RoleRuntime runtime) {
     this.gate = gate;
     this.hosts = hosts;
-    this.ids = ids;
+    this.ids = runtime.ids();
+    this.sessions = new ReadSessions(runtime);
+    this.announced = new PendingTransferRegistry(runtime::nanoTime);
   }
 
   /** Whether a request, at the control port or the block port, is for the transfer of a segment. */

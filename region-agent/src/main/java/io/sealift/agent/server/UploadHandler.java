@@ -42,6 +42,7 @@ import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.Time;
 import io.sealift.security.signature.Hashes;
 import io.sealift.security.ticket.TransferTicket;
 import java.nio.charset.StandardCharsets;
@@ -65,14 +66,13 @@ public final class UploadHandler {
    * An empty pool that serves only as a mutex, so that one upload at a time uses the shared buffer
    * pool.
    */
-  private final PatchBufferPool turns = new PatchBufferPool(0);
+  private final PatchBufferPool turns;
 
   /**
    * One mutex per account, which lets only one of its uploads at a time queue for the shared patch
    * buffers, so that no account crowds out another.
    */
-  private final LoadingCache<AccountId, PatchBufferPool> accountTurns =
-      Caffeine.newBuilder().weakValues().build(account -> new PatchBufferPool(0));
+  private final LoadingCache<AccountId, PatchBufferPool> accountTurns;
 
   private final AttemptContext.Dependencies dependencies;
   private final AttemptMetrics metrics;
@@ -81,8 +81,7 @@ public final class UploadHandler {
   private final UploadQuotaReservations unreported = new UploadQuotaReservations();
 
   /** The measured speed of each import's upload. */
-  private final LoadingCache<CopyJobId, LinkSpeedEstimator> links =
-      Caffeine.newBuilder().maximumSize(MAX_LINKS).build(job -> new LinkSpeedEstimator());
+  private final LoadingCache<CopyJobId, LinkSpeedEstimator> links;
 
   /**
    * Creates the handler.
@@ -102,6 +101,12 @@ public final class UploadHandler {
     this.metrics = attempts.metrics();
     this.ids = attempts.ids();
     this.running = attempts.running();
+    Time time = dependencies.runtime();
+    this.turns = new PatchBufferPool(time, 0);
+    this.accountTurns =
+        Caffeine.newBuilder().weakValues().build(account -> new PatchBufferPool(time, 0));
+    this.links =
+        Caffeine.newBuilder().maximumSize(MAX_LINKS).build(job -> new LinkSpeedEstimator(time));
   }
 
   /**
@@ -190,7 +195,7 @@ public final class UploadHandler {
                 hashes,
                 upload.ticket().compressed(),
                 file,
-                StageTimer.unreported(),
+                StageTimer.unreported(dependencies.runtime()),
                 upload.received())) {
       receive(upload, target, writer);
       SegmentReceipt receipt = writer.finish(attempt);
@@ -245,7 +250,8 @@ public final class UploadHandler {
     try (DeltaBase older = bases.on(work).open(base, ticket.geometry());
         VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(ticket.geometry().blockSizeBytes())) {
       SegmentReceiver receiver =
-          new SegmentReceiver(source.hashes(), progress.counting(writer), buffer, progress);
+          new SegmentReceiver(
+              dependencies.runtime(), source.hashes(), progress.counting(writer), buffer, progress);
       target.resume(upload.context().attempt(), writer, receiver);
       receiver.take(older);
       if (receiver.wantsPatch(

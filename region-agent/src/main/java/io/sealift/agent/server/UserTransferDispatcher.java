@@ -13,6 +13,7 @@ import io.sealift.net.server.ConnectionGuard;
 import io.sealift.protocol.message.BlockBitmap;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.runtime.telemetry.TraceScope;
 import io.sealift.security.cipher.TransferCipher;
@@ -44,6 +45,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
    */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
+  private final RoleRuntime runtime;
   private final Vertx vertx;
 
   private final TransferSetupHandler announcements;
@@ -55,18 +57,20 @@ public final class UserTransferDispatcher implements AutoCloseable {
 
   /** Creates a dispatcher that runs as many concurrent transfers as the memory budget allows. */
   public UserTransferDispatcher(
+      RoleRuntime runtime,
       Vertx vertx,
       TransferSetupHandler announcements,
       UploadHandler uploads,
       DownloadHandler downloads,
       TransferMemoryBudget memory) {
+    this.runtime = runtime;
     this.vertx = vertx;
 
     this.announcements = announcements;
     this.uploads = uploads;
     this.downloads = downloads;
-    this.transfers = new FairTransferExecutor(memory.userTransfers());
-    this.reads = new FairTransferExecutor(memory.reads());
+    this.transfers = new FairTransferExecutor(runtime, memory.userTransfers());
+    this.reads = new FairTransferExecutor(runtime, memory.reads());
   }
 
   void announce(
@@ -126,8 +130,9 @@ public final class UserTransferDispatcher implements AutoCloseable {
             attempt.get().check();
           }
         };
-    HttpBodyTransport wire = HttpBodyTransport.bothWays(request, stop);
-    SealedChannel channel = new SealedChannel(wire, TransferCipher.ofAgent(transfer.key()), stop);
+    HttpBodyTransport wire = HttpBodyTransport.bothWays(runtime, request, stop);
+    SealedChannel channel =
+        new SealedChannel(runtime, wire, TransferCipher.ofAgent(transfer.key()), stop);
     answers.sealWith(channel);
     run(
         transfers,
@@ -154,7 +159,8 @@ public final class UserTransferDispatcher implements AutoCloseable {
       AgentResponseWriter answers) {
     SealedChannel channel =
         new SealedChannel(
-            HttpBodyTransport.answerOnly(request, session.stop()),
+            runtime,
+            HttpBodyTransport.answerOnly(runtime, request, session.stop()),
             TransferCipher.ofAgent(read.answerKey(session.key())),
             session.stop());
     answers.sealWith(channel);

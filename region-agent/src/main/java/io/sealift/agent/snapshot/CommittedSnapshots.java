@@ -24,6 +24,7 @@ import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.WrappedKey;
+import io.sealift.runtime.schedule.Time;
 import io.sealift.security.signature.Hashes;
 import java.util.HashSet;
 import java.util.Optional;
@@ -49,8 +50,8 @@ public final class CommittedSnapshots implements ReferencedFiles {
 
   /** {@code keys} unwraps the data keys; {@code suspicions} gets segments that seem damaged. */
   public CommittedSnapshots(
-      RegionId region, SegmentStore store, KeyWrapper keys, DamageSink suspicions) {
-    this(region, store, keys, suspicions, new ManifestCache());
+      Time time, RegionId region, SegmentStore store, KeyWrapper keys, DamageSink suspicions) {
+    this(region, store, keys, suspicions, new ManifestCache(time));
   }
 
   private CommittedSnapshots(
@@ -391,5 +392,9 @@ public final class CommittedSnapshots implements ReferencedFiles {
           "manifest of snapshot %s: %s".formatted(snapshot, e.getMessage()),
           e);
     }
+  }
+
+  Time time() {
+    return manifests.time;
   }
 }

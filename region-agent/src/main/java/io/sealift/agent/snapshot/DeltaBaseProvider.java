@@ -28,7 +28,7 @@ public record DeltaBaseProvider(CommittedSnapshots snapshots) {
   public DeltaBase open(Optional<SnapshotId> base, SnapshotGeometry newer) throws FailureException {
     return base.isEmpty()
         ? DeltaBase.none()
-        : DeltaBase.open(() -> snapshots.disk(base.get()), newer);
+        : DeltaBase.open(snapshots.time(), () -> snapshots.disk(base.get()), newer);
   }
 
   /**

@@ -55,7 +55,7 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
   private long end;
 
   private boolean isStarted;
-  private long flushedAtNanos = System.nanoTime();
+  private long flushedAtNanos;
 
   EncryptingSegmentWriter(
       BlockHashes hashes,
@@ -72,6 +72,7 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
     this.sealer = sealer;
     this.file = file;
     this.timer = timer;
+    this.flushedAtNanos = timer.time().nanoTime();
     this.headLength = SegmentEncryptor.headLength(blocks.geometry(), blocks.segment());
     this.cipher = new byte[blocks.geometry().blockSizeBytes()];
     this.lengths = new int[numbers.length];
@@ -108,7 +109,7 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
     file.write(
         ByteBuffer.wrap(sealer.note(block, received.get())),
         PartialSegmentHead.notePosition(block));
-    if (System.nanoTime() - flushedAtNanos > FLUSH_NANOS) {
+    if (timer.time().nanoTime() - flushedAtNanos > FLUSH_NANOS) {
       flush();
     }
   }
@@ -116,7 +117,7 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
   /** Syncs the blocks written so far to disk. */
   void flush() throws StoreException {
     file.flush();
-    flushedAtNanos = System.nanoTime();
+    flushedAtNanos = timer.time().nanoTime();
   }
 
   /** Counts the bytes that have crossed the link for this segment, in all its attempts. */

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotId;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,14 +24,21 @@ public final class ManifestCache {
   /** A cached manifest. The hashes are present only if it was verified. */
   record Entry(Manifest manifest, Optional<DiskHashes> hashes) {}
 
-  private final Cache<SnapshotId, Entry> entries = limited(Entry::manifest).build();
+  final Time time;
+  private final Cache<SnapshotId, Entry> entries;
+
+  public ManifestCache(Time time) {
+    this.time = time;
+    this.entries = limited(time, Entry::manifest).build();
+  }
 
   /**
    * Returns a cache builder for values that each hold a manifest. It limits the total number of
    * segments, and expires unused entries after a minute.
    */
-  public static <V> Caffeine<SnapshotId, V> limited(Function<V, Manifest> manifest) {
+  public static <V> Caffeine<SnapshotId, V> limited(Time time, Function<V, Manifest> manifest) {
     return Caffeine.newBuilder()
+        .ticker(time::nanoTime)
         .executor(Runnable::run)
         // Expire unused entries, or Caffeine's frequency-based eviction could keep a finished
         // copy's manifest instead of a new one.

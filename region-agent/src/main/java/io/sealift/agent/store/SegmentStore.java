@@ -6,6 +6,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.WriteFailureCause;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.runtime.schedule.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -94,7 +95,7 @@ public interface SegmentStore {
    *     for half of this time counts as damage
    * @param suspect gets the snapshot and segment of such a read, once. Must not block
    */
-  default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
+  default void watch(Scheduler threads, Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
 
   /**
    * Tests the store with a write, which blocks if the disk hangs. A store with write timeouts need

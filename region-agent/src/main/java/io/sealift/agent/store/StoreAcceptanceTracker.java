@@ -4,11 +4,11 @@ import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.DirectiveMessage.StoreAccepted;
 import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * many threads.
  */
 public final class StoreAcceptanceTracker {
+  private final Time time;
   private final RegionId region;
   private final StoreIdentity own;
   private final Map<RegionId, StoreAccepted> accepted = new HashMap<>();
@@ -41,7 +42,8 @@ public final class StoreAcceptanceTracker {
     ANOTHER_CLUSTER
   }
 
-  public StoreAcceptanceTracker(RegionId region, StoreIdentity own) {
+  public StoreAcceptanceTracker(Time time, RegionId region, StoreIdentity own) {
+    this.time = time;
     this.region = region;
     this.own = own;
   }
@@ -77,11 +79,11 @@ public final class StoreAcceptanceTracker {
    * Returns the verdict on this agent's store, also after a timeout.
    */
   public synchronized Verdict await(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = time.nanoTime() + timeout.toNanos();
     long left = timeout.toNanos();
     while (!accepted.containsKey(region) && left > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, left);
-      left = deadline - System.nanoTime();
+      time.waitOn(this, Duration.ofNanos(left));
+      left = deadline - time.nanoTime();
     }
     return verdict();
   }

@@ -37,7 +37,7 @@ public record AttemptRunner(
       AttemptMetrics metrics,
       AttemptContext.Dependencies dependencies,
       RunningAttempts running) {
-    this(tasks, ids, metrics, dependencies, running, new TaskResultCache());
+    this(tasks, ids, metrics, dependencies, running, new TaskResultCache(dependencies.runtime()));
   }
 
   /**
@@ -91,10 +91,10 @@ public record AttemptRunner(
       context.publish(known.get());
       return true;
     }
-    long start = System.nanoTime();
+    long start = context.runtime().nanoTime();
     AttemptReport result = attempt(context, task);
     context.publish(result);
-    count(task, result, System.nanoTime() - start);
+    count(task, result, context.runtime().nanoTime() - start);
     if (result instanceof AttemptFailed) {
       return false;
     }

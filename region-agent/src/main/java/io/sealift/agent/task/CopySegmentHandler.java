@@ -87,7 +87,7 @@ public record CopySegmentHandler(
                 () ->
                     new FailureException(
                         FailureCode.UNSUPPORTED, "a segment to copy has no source"));
-    StageTimer timer = metrics.startTimer();
+    StageTimer timer = metrics.startTimer(context.runtime());
     String grant = context.requireUsableTicket(task.grantTicket());
     String ticket = context.requireUsableTicket(task.pullTicket());
     try (DataKey sourceKey = sources.grants().get(source, grant, context.trace(), context)) {
@@ -210,7 +210,12 @@ public record CopySegmentHandler(
                   work.timer(),
                   pull.receivedBytes())) {
         SegmentReceiver receiver =
-            new SegmentReceiver(writer.hashes(), counting(writer, context), loan.block(), context);
+            new SegmentReceiver(
+                context.runtime(),
+                writer.hashes(),
+                counting(writer, context),
+                loan.block(),
+                context);
         work.target().resume(context.attempt(), writer, receiver);
         receiver.take(older);
         WholeBlockFetcher whole = new WholeBlockFetcher(pull, segment, receiver);

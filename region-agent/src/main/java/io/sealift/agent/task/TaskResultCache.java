@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +17,17 @@ import java.util.Optional;
 public final class TaskResultCache {
   private static final int MAX_RESULTS = 1_000;
 
-  private final Cache<List<Object>, AttemptReport> results =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .maximumSize(MAX_RESULTS)
-          .expireAfterWrite(Duration.ofMinutes(15))
-          .build();
+  private final Cache<List<Object>, AttemptReport> results;
+
+  public TaskResultCache(Time time) {
+    this.results =
+        Caffeine.newBuilder()
+            .ticker(time::nanoTime)
+            .executor(Runnable::run)
+            .maximumSize(MAX_RESULTS)
+            .expireAfterWrite(Duration.ofMinutes(15))
+            .build();
+  }
 
   Optional<AttemptReport> of(TaskMessage task) {
     return key(task).map(results::getIfPresent);

@@ -55,7 +55,7 @@ public final class VerifySnapshotsHandler {
     this.metrics = metrics;
     this.context = context;
     this.task = task;
-    this.rate = new RateLimiter(task.maxBytesPerSecond());
+    this.rate = new RateLimiter(context.runtime(), task.maxBytesPerSecond());
   }
 
   /**

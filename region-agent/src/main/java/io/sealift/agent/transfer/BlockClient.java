@@ -12,6 +12,7 @@ import io.sealift.net.dial.Dialer;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.BlockConnection.Timeouts;
 import io.sealift.net.http.ByteRange;
+import io.sealift.net.http.PullConnection;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.telemetry.MetricNames;
@@ -63,10 +64,11 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
+  private final PullConnection.Connector connector;
   private final AgentSigner signer;
   private final Timeouts timeouts;
   private final Counter userCopyBytes;
-  private final Map<Endpoint, Deque<BlockConnection>> idle = new HashMap<>();
+  private final Map<Endpoint, Deque<PullConnection>> idle = new HashMap<>();
 
   /**
    * Caches which address to dial for an agent that has several: the address at which its
@@ -77,7 +79,12 @@ public final class BlockClient implements AutoCloseable {
 
   private boolean closed;
 
-  public BlockClient(AgentSigner signer, Timeouts timeouts, MeterRegistry meters) {
+  public BlockClient(
+      PullConnection.Connector connector,
+      AgentSigner signer,
+      Timeouts timeouts,
+      MeterRegistry meters) {
+    this.connector = connector;
     this.signer = signer;
     this.timeouts = timeouts;
     this.userCopyBytes = meters.counter(MetricNames.BYTES, "path", "user-copy");
@@ -159,12 +166,12 @@ public final class BlockClient implements AutoCloseable {
    */
   @FunctionalInterface
   private interface ResponseReader {
-    SegmentResponseBody on(BlockConnection connection) throws FailureException;
+    SegmentResponseBody on(PullConnection connection) throws FailureException;
   }
 
   private SegmentResponseBody exchange(
       Dialer port, String heads, StopSignal stop, ResponseReader answer) throws FailureException {
-    @Nullable BlockConnection kept = takeIdle(port.endpoint());
+    @Nullable PullConnection kept = takeIdle(port.endpoint());
     if (kept != null) {
       try {
         return exchange(kept, heads, stop, answer);
@@ -175,11 +182,11 @@ public final class BlockClient implements AutoCloseable {
         }
       }
     }
-    return exchange(BlockConnection.open(port, timeouts, stop), heads, stop, answer);
+    return exchange(connector.open(port, timeouts, stop), heads, stop, answer);
   }
 
   private static SegmentResponseBody exchange(
-      BlockConnection connection, String heads, StopSignal stop, ResponseReader answer)
+      PullConnection connection, String heads, StopSignal stop, ResponseReader answer)
       throws FailureException {
     boolean answered = false;
     try {
@@ -198,13 +205,13 @@ public final class BlockClient implements AutoCloseable {
     userCopyBytes.increment(bytes);
   }
 
-  private synchronized @Nullable BlockConnection takeIdle(Endpoint endpoint) {
-    Deque<BlockConnection> connections = idle.get(endpoint);
+  private synchronized @Nullable PullConnection takeIdle(Endpoint endpoint) {
+    Deque<PullConnection> connections = idle.get(endpoint);
     return connections == null ? null : connections.pollFirst();
   }
 
-  synchronized void giveBack(BlockConnection connection) {
-    Deque<BlockConnection> connections =
+  synchronized void giveBack(PullConnection connection) {
+    Deque<PullConnection> connections =
         idle.computeIfAbsent(connection.endpoint(), key -> new ArrayDeque<>());
     if (closed || connections.size() >= MAX_IDLE_PER_ENDPOINT) {
       connection.close();
@@ -216,7 +223,7 @@ public final class BlockClient implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    idle.values().forEach(connections -> connections.forEach(BlockConnection::close));
+    idle.values().forEach(connections -> connections.forEach(PullConnection::close));
     idle.clear();
   }
 }

@@ -6,6 +6,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
+import io.sealift.net.http.PullConnection;
 import io.sealift.net.http.ResponseHead;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ record BlockPortRequest(AgentRegistered source, SignedRequestFields call, String
    * Reads and validates the HTTP response headers for this range. Returns the length of the whole
    * file.
    */
-  long readPart(BlockConnection connection, ByteRange range, StopSignal stop)
+  long readPart(PullConnection connection, ByteRange range, StopSignal stop)
       throws FailureException {
     ResponseHead response = connection.readHead(stop);
     if (response.status() != 206) {
@@ -57,7 +58,7 @@ record BlockPortRequest(AgentRegistered source, SignedRequestFields call, String
   }
 
   private FailureException refused(
-      BlockConnection connection, ResponseHead response, String range, StopSignal stop)
+      PullConnection connection, ResponseHead response, String range, StopSignal stop)
       throws FailureException {
     long length =
         Math.max(0, Math.min(SignedRequestFields.MAX_REASON_CHARS, response.contentLength()));

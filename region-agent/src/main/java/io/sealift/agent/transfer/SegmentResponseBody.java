@@ -2,8 +2,8 @@ package io.sealift.agent.transfer;
 
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
+import io.sealift.net.http.PullConnection;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -14,7 +14,7 @@ import java.util.List;
  */
 public final class SegmentResponseBody implements AutoCloseable {
   private final BlockClient client;
-  private final BlockConnection connection;
+  private final PullConnection connection;
   private final BlockPortRequest call;
   private final List<ByteRange> ranges;
   private final long fileLength;
@@ -25,7 +25,7 @@ public final class SegmentResponseBody implements AutoCloseable {
 
   SegmentResponseBody(
       BlockClient client,
-      BlockConnection connection,
+      PullConnection connection,
       BlockPortRequest call,
       List<ByteRange> ranges,
       long fileLength,

@@ -9,6 +9,8 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -17,9 +19,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param clock the monotonic clock that the {@link AgentRegistry} uses
  */
-public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
+public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, InstantSource clock) {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceAgentSelector.class);
   private static final int MAX_ROUNDS = 4;
 
@@ -62,7 +61,7 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
    *     has no live agent
    */
   public <T> T callAny(RegionId region, StopSignal stop, Call<T> call) throws FailureException {
-    return callAny(region, ThreadLocalRandom.current().nextLong(), stop, call);
+    return callAny(region, runtime.random().nextLong(), stop, call);
   }
 
   /**
@@ -78,11 +77,12 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
         new FailureException(
             FailureCode.SOURCE_UNREACHABLE,
             "cannot reach region %s: it has no live agent".formatted(region));
-    long begin = System.nanoTime();
+    long begin = runtime.nanoTime();
     for (int round = 0;
-        round < MAX_ROUNDS && System.nanoTime() - begin < TIMEOUT.toNanos();
+        round < MAX_ROUNDS && runtime.nanoTime() - begin < TIMEOUT.toNanos();
         round++) {
-      pause(round == 0 ? 0 : Backoff.CONNECTION.after(round).toMillis(), stop);
+      pause(
+          round == 0 ? 0 : Backoff.CONNECTION.withJitter(round, runtime.random()).toNanos(), stop);
       for (AgentRegistered agent : candidates(region, order)) {
         stop.check();
         try {
@@ -135,7 +135,7 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
    * has lost Kafka may still serve blocks.
    */
   public List<AgentRegistered> candidates(RegionId region) {
-    return candidates(region, ThreadLocalRandom.current().nextLong());
+    return candidates(region, runtime.random().nextLong());
   }
 
   private List<AgentRegistered> candidates(RegionId region, long order) {
@@ -169,13 +169,15 @@ public record SourceAgentSelector(AgentRegistry agents, InstantSource clock) {
         || code == FailureCode.TICKET_REFUSED;
   }
 
-  private static void pause(long millis, StopSignal stop) throws FailureException {
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-    while (end - System.nanoTime() > 0) {
-      stop.check();
-      LockSupport.parkNanos(
-          Math.min(
-              end - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(StopSignal.CHECK_MILLIS)));
+  private void pause(long nanos, StopSignal stop) throws FailureException {
+    long end = runtime.nanoTime() + nanos;
+    try {
+      for (long left = nanos; left > 0; left = end - runtime.nanoTime()) {
+        stop.check();
+        runtime.sleep(Duration.ofNanos(Math.min(left, StopSignal.CHECK.toNanos())));
+      }
+    } catch (InterruptedException e) {
+      throw InterruptibleWaits.agentStopping(e);
     }
   }
 }

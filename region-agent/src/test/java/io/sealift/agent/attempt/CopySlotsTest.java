@@ -7,6 +7,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -24,7 +25,7 @@ class CopySlotsTest {
 
   @Test
   void neverMoreThanItsCountMoveBytesAtOnce() throws Exception {
-    CopySlots slots = new CopySlots(2, 0, job -> false);
+    CopySlots slots = new CopySlots(SystemRuntime.INSTANCE, 2, 0, job -> false);
     AtomicInteger moving = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     ExecutorService attempts = Executors.newFixedThreadPool(8);
@@ -55,7 +56,7 @@ class CopySlotsTest {
 
   @Test
   void anAttemptThatIsCancelledWhileItWaitsLeavesTheTurnsAsTheyWere() throws Exception {
-    CopySlots slots = new CopySlots(1, 0, job -> false);
+    CopySlots slots = new CopySlots(SystemRuntime.INSTANCE, 1, 0, job -> false);
     slots.acquire(JOB, StopSignal.NONE);
     assertThatThrownBy(() -> slots.acquire(JOB, CANCELLED)).hasMessage("the target was cancelled");
     slots.release(JOB, StopSignal.NONE);
@@ -66,7 +67,7 @@ class CopySlotsTest {
 
   @Test
   void threeAttemptsWithARateLimitNeedNoSlot() throws Exception {
-    CopySlots slots = new CopySlots(2, 3, JOB::equals);
+    CopySlots slots = new CopySlots(SystemRuntime.INSTANCE, 2, 3, JOB::equals);
     for (int i = 0; i < 3; i++) {
       slots.acquire(JOB, CANCELLED);
     }
@@ -79,7 +80,7 @@ class CopySlotsTest {
   @Test
   void aLimitThatIsSetLaterFreesTheSlotUntilItIsRemoved() throws Exception {
     AtomicBoolean limited = new AtomicBoolean();
-    CopySlots slots = new CopySlots(1, 3, job -> limited.get());
+    CopySlots slots = new CopySlots(SystemRuntime.INSTANCE, 1, 3, job -> limited.get());
     slots.acquire(JOB, CANCELLED);
     assertThat(slots.free()).isZero();
 

@@ -56,8 +56,9 @@ class RunningAttemptsTest {
         };
     return new AttemptContext(
         new AttemptContext.Dependencies(
+            SystemRuntime.INSTANCE,
             AGENT,
-            new TargetDirectives(SOUTH),
+            new TargetDirectives(SystemRuntime.INSTANCE, SOUTH),
             new TicketVerifier(SystemRuntime.INSTANCE.monotonic()),
             reporter,
             () -> false),
@@ -132,7 +133,7 @@ class RunningAttemptsTest {
 
   @Test
   void anAttemptThatHangsHoldsNoCopySlot() throws FailureException {
-    CopySlots slots = new CopySlots(1, 0, job -> false);
+    CopySlots slots = new CopySlots(SystemRuntime.INSTANCE, 1, 0, job -> false);
     AttemptContext attempt = hanging(1);
     slots.take(JOB, attempt);
 

@@ -9,6 +9,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.message.TargetDirective;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class TargetDirectivesTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final CopyJobId JOB = new CopyJobId("j-1");
-  private final TargetDirectives directives = new TargetDirectives(SOUTH);
+  private final TargetDirectives directives = new TargetDirectives(SystemRuntime.INSTANCE, SOUTH);
 
   @Test
   void withoutALimitNothingIsKeptBetweenAttempts() {
@@ -43,7 +44,7 @@ class TargetDirectivesTest {
 
   @Test
   void copiesUnderTheRegionsLimitLeaveTheSlotsToOtherTasks() {
-    CopySlots slots = new CopySlots(1, 3, directives::isLimited);
+    CopySlots slots = new CopySlots(SystemRuntime.INSTANCE, 1, 3, directives::isLimited);
     slots.take(JOB, StopSignal.NONE);
     assertThat(slots.free()).isZero();
 

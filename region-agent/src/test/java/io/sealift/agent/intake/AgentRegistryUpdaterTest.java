@@ -17,6 +17,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +30,8 @@ class AgentRegistryUpdaterTest {
 
   private Instant now = Instant.parse("2026-03-01T12:00:00Z");
   private final AgentRegistry agents = new AgentRegistry();
-  private final SourceAgentSelector sources = new SourceAgentSelector(agents, () -> now);
+  private final SourceAgentSelector sources =
+      new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now);
   private final AgentRegistryUpdater listener =
       new AgentRegistryUpdater(agents, () -> now, new RecordAgeEstimator(() -> now), record -> {});
   private final AgentRegistered agent =

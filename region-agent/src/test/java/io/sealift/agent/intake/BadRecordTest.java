@@ -49,12 +49,12 @@ class BadRecordTest {
   private final AgentRegistrationListener agents =
       new AgentRegistrationListener(
           new AgentRegistry(), InstantSource.system(), InstantSource.system());
-  private final TargetDirectives directives = new TargetDirectives(SOUTH);
+  private final TargetDirectives directives = new TargetDirectives(SystemRuntime.INSTANCE, SOUTH);
   private final DirectiveListener control =
       new DirectiveListener(
           new TicketVerifier(SystemRuntime.INSTANCE.monotonic()),
           directives,
-          new StoreAcceptanceTracker(SOUTH, STORE),
+          new StoreAcceptanceTracker(SystemRuntime.INSTANCE, SOUTH, STORE),
           new KeyDirectiveTracker(new RegionId("south")),
           new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
           InstantSource.system());

@@ -53,14 +53,16 @@ class DirectiveListenerTest {
               DiskDigest.of(new byte[32]),
               Set.of(ACCESS_KEY),
               Instant.now().plusSeconds(600)));
-  private final TargetDirectives directives = new TargetDirectives(SOUTH);
+  private final TargetDirectives directives = new TargetDirectives(SystemRuntime.INSTANCE, SOUTH);
   private final KeyDirectiveTracker keys = new KeyDirectiveTracker(SOUTH);
   private final DirectiveListener listener =
       new DirectiveListener(
           tickets,
           directives,
           new StoreAcceptanceTracker(
-              SOUTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
+              SystemRuntime.INSTANCE,
+              SOUTH,
+              new StoreIdentity(new StoreId("st-1"), Optional.empty())),
           keys,
           new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
           InstantSource.system());

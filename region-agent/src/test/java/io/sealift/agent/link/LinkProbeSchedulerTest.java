@@ -19,6 +19,7 @@ import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,8 +80,9 @@ class LinkProbeSchedulerTest {
       heard(new RegionId("not-needed"), number, 1);
       all.add(
           new LinkProbeScheduler(
+              PortProbe::of,
               heard(SOUTH, number, 1).name(),
-              new SourceAgentSelector(agents, () -> now),
+              new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
               NORTH::equals,
               region -> rate));
     }
@@ -155,8 +157,9 @@ class LinkProbeSchedulerTest {
 
   private LinkProbeScheduler amongThirty() {
     return new LinkProbeScheduler(
+        PortProbe::of,
         heard(SOUTH, 0, 1).name(),
-        new SourceAgentSelector(agents, () -> now),
+        new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
         region -> !region.equals(SOUTH),
         region -> rate);
   }
@@ -222,7 +225,7 @@ class LinkProbeSchedulerTest {
     run(probes, 120, true);
     assertThat(probed).hasSize(1);
 
-    new SourceAgentSelector(agents, () -> now.minusMillis(1))
+    new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now.minusMillis(1))
         .failed(
             probed.get(0).name(),
             new FailureException(FailureCode.SOURCE_UNREACHABLE, "no answer"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class RateLimiterTest {
   @Test
   void bytesPassAtTheRate() throws Exception {
-    RateLimiter rateLimiter = new RateLimiter(Optional.of(1_000_000L));
+    RateLimiter rateLimiter = new RateLimiter(SystemRuntime.INSTANCE, Optional.of(1_000_000L));
     long start = System.nanoTime();
     for (int i = 0; i < 6; i++) {
       rateLimiter.acquire(100_000, StopSignal.NONE);
@@ -29,7 +30,7 @@ class RateLimiterTest {
 
   @Test
   void withoutARateNothingWaits() throws Exception {
-    RateLimiter rateLimiter = new RateLimiter(Optional.empty());
+    RateLimiter rateLimiter = new RateLimiter(SystemRuntime.INSTANCE, Optional.empty());
     AtomicInteger waits = new AtomicInteger();
     for (int i = 0; i < 10_000; i++) {
       rateLimiter.acquire(1L << 20, waits::incrementAndGet);
@@ -39,7 +40,7 @@ class RateLimiterTest {
 
   @Test
   void aHigherRateFreesThoseWhoWait() throws Exception {
-    RateLimiter rateLimiter = new RateLimiter(Optional.of(1L));
+    RateLimiter rateLimiter = new RateLimiter(SystemRuntime.INSTANCE, Optional.of(1L));
     rateLimiter.acquire(1_000_000, StopSignal.NONE);
     CountDownLatch waits = new CountDownLatch(1);
     CompletableFuture<Void> passed =
@@ -59,7 +60,7 @@ class RateLimiterTest {
 
   @Test
   void aStopEndsTheWait() throws Exception {
-    RateLimiter rateLimiter = new RateLimiter(Optional.of(1L));
+    RateLimiter rateLimiter = new RateLimiter(SystemRuntime.INSTANCE, Optional.of(1L));
     rateLimiter.acquire(1_000_000, StopSignal.NONE);
     assertThatThrownBy(
             () ->

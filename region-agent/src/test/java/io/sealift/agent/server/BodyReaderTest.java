@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class BodyReaderTest {
   private static final StopSignal NEVER = () -> {};
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
-  private final BodyReader reader = new BodyReader(channel);
+  private final BodyReader reader = new BodyReader(SystemRuntime.INSTANCE, channel);
 
   BodyReaderTest() {
     channel.pipeline().addLast(reader);

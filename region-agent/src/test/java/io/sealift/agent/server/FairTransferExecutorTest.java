@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.AccountId;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,7 +22,7 @@ class FairTransferExecutorTest {
   void slowTransfersOfOneAccountLeaveThreadsForOthers() throws Exception {
     Semaphore released = new Semaphore(0);
     Semaphore ended = new Semaphore(0);
-    try (FairTransferExecutor threads = new FairTransferExecutor(8)) {
+    try (FairTransferExecutor threads = new FairTransferExecutor(SystemRuntime.INSTANCE, 8)) {
       Runnable slow =
           () -> {
             released.acquireUninterruptibly();
@@ -53,7 +54,7 @@ class FairTransferExecutorTest {
     Runnable first = released::acquireUninterruptibly;
     Runnable second = runs::incrementAndGet;
     CountDownLatch third = new CountDownLatch(1);
-    try (FairTransferExecutor threads = new FairTransferExecutor(1)) {
+    try (FairTransferExecutor threads = new FairTransferExecutor(SystemRuntime.INSTANCE, 1)) {
       List.of(first, second, third::countDown).forEach(each -> threads.execute(SLOW, each));
 
       assertThat(threads.withdraw(SLOW, first)).isFalse();

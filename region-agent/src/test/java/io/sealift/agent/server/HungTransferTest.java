@@ -2,6 +2,7 @@ package io.sealift.agent.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,7 @@ class HungTransferTest {
     Semaphore disk = new Semaphore(0);
     Runnable hung = disk::acquireUninterruptibly;
     CountDownLatch next = new CountDownLatch(1);
-    try (FairTransferExecutor threads = new FairTransferExecutor(1)) {
+    try (FairTransferExecutor threads = new FairTransferExecutor(SystemRuntime.INSTANCE, 1)) {
       threads.execute("host", hung);
       threads.execute("host", next::countDown);
 

@@ -9,6 +9,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Instant;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadSessionsTest {
   private final byte[] key = new byte[32];
-  private final ReadSessions sessions = new ReadSessions();
+  private final ReadSessions sessions = new ReadSessions(SystemRuntime.INSTANCE);
 
   @BeforeEach
   void announce() {

@@ -13,6 +13,7 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,7 +62,12 @@ public final class ShuffledSegment {
     Collections.shuffle(order, random);
     try (EncryptingSegmentWriter writer =
             new EncryptingSegmentWriter(
-                hashes, true, sealer(), file, StageTimer.unreported(), new AtomicLong());
+                hashes,
+                true,
+                sealer(),
+                file,
+                StageTimer.unreported(SystemRuntime.INSTANCE),
+                new AtomicLong());
         VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(BLOCK)) {
       for (int block : order) {
         byte[] frame = random.nextBoolean() ? disk.block(0, block) : frame(block);

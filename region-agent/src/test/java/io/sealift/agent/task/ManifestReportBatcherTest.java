@@ -52,8 +52,9 @@ class ManifestReportBatcherTest {
       new ManifestReportBatcher(
           new AttemptContext(
               new AttemptContext.Dependencies(
+                  SystemRuntime.INSTANCE,
                   new AgentId("south-1"),
-                  new TargetDirectives(SOUTH),
+                  new TargetDirectives(SystemRuntime.INSTANCE, SOUTH),
                   new TicketVerifier(SystemRuntime.INSTANCE.monotonic()),
                   new Reporter() {
                     @Override

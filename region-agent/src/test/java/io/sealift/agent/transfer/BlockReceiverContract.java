@@ -278,7 +278,11 @@ abstract class BlockReceiverContract {
           }
         };
     BlockClient patient =
-        new BlockClient(fixture.puller, BlockConnection.Timeouts.DEFAULT, fixture.meters);
+        new BlockClient(
+            BlockConnection::open,
+            fixture.puller,
+            BlockConnection.Timeouts.DEFAULT,
+            fixture.meters);
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.STALL, 100_000, 1);
         SegmentResponseBody body =
             patient.pull(fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), stop)) {

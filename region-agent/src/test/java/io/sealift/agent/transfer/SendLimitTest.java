@@ -82,7 +82,11 @@ class SendLimitTest {
 
   private void waitForKeepAlives(int count) throws FailureException {
     try (var client =
-            new BlockClient(north.puller, BlockConnection.Timeouts.DEFAULT, north.meters);
+            new BlockClient(
+                BlockConnection::open,
+                north.puller,
+                BlockConnection.Timeouts.DEFAULT,
+                north.meters);
         SegmentResponseBody body = pull(client, north.ticket())) {
       assertRead(body, 0, count);
       assertThat(north.bytes("sendfile")).isLessThan(100);

@@ -15,6 +15,7 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +28,8 @@ class SourceAgentSelectorTest {
   private final AgentRegistry agents = new AgentRegistry();
   private final List<String> asked = new ArrayList<>();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-  private final SourceAgentSelector sources = new SourceAgentSelector(agents, () -> now);
+  private final SourceAgentSelector sources =
+      new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now);
 
   private void heard(String id) {
     agents.recordRegistration(

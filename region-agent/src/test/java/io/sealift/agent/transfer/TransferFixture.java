@@ -94,6 +94,7 @@ final class TransferFixture implements AutoCloseable {
                 : Optional.empty();
     server =
         new BlockServer(
+            SystemRuntime.INSTANCE,
             vertx,
             new TicketAuthorizer(
                 NORTH, verifier, new AgentAuthenticator(agents, verifier, () -> now), sourceSigner),
@@ -157,6 +158,7 @@ final class TransferFixture implements AutoCloseable {
 
   BlockClient client(AgentSigner agentSigner) {
     return new BlockClient(
+        BlockConnection::open,
         agentSigner,
         new BlockConnection.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2)),
         meters);

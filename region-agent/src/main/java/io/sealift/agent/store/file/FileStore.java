@@ -17,6 +17,7 @@ import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.DiskReserve;
+import io.sealift.runtime.schedule.Scheduler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryNotEmptyException;
@@ -271,8 +272,8 @@ public final class FileStore implements SegmentStore {
   }
 
   @Override
-  public void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {
-    reads.watch(limit, this::probe, suspect);
+  public void watch(Scheduler threads, Duration limit, ObjIntConsumer<SnapshotId> suspect) {
+    reads.watch(threads, limit, this::probe, suspect);
   }
 
   @Override

@@ -3,9 +3,11 @@ package io.sealift.agent.store.file;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
+import io.sealift.runtime.schedule.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +123,8 @@ final class HungReadDetector {
    * otherwise works. Call it once a second: it counts calls instead of reading a clock, because the
    * process may have been suspended.
    */
-  synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
+  synchronized void watch(
+      Scheduler threads, Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
     // Mark the file as damaged before the attempt times out, so the retry does not hang too.
     long damageSeconds = limit.toSeconds() / 2;
     long slowSeconds = Math.max(2, limit.toSeconds() / 8);
@@ -130,7 +133,8 @@ final class HungReadDetector {
     Map<SnapshotPart, Integer> slow = new HashMap<>();
     Map<SnapshotPart, Refusal> next = new HashMap<>();
     List<WatchedFile> found = new ArrayList<>();
-    for (InFlightRead flight : flights) {
+    for (InFlightRead flight :
+        flights.stream().sorted(Comparator.comparing(each -> each.file.name())).toList()) {
       SnapshotPart part = flight.file.part;
       flight.seconds++;
       if (answered && flight.seconds > 2 && ++flight.secondsAlone == damageSeconds) {
@@ -151,9 +155,7 @@ final class HungReadDetector {
       suspect.accept(file.part.snapshot(), file.segment);
     }
     if (needsProbe && isProbing.compareAndSet(false, true)) {
-      Thread thread = new Thread(() -> ask(probe), "store-probe");
-      thread.setDaemon(true);
-      thread.start();
+      threads.start("store-probe", () -> ask(probe));
     }
   }
 

@@ -9,6 +9,7 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +139,10 @@ class HungReadDetectorTest {
   }
 
   private void watch() {
-    store.watch(LIMIT, (snapshot, segment) -> suspected.add(snapshot + "/" + segment));
+    store.watch(
+        SystemRuntime.INSTANCE,
+        LIMIT,
+        (snapshot, segment) -> suspected.add(snapshot + "/" + segment));
   }
 
   private void watchUntil(Callable<Boolean> condition) throws Exception {

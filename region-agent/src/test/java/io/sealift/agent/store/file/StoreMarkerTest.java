@@ -15,6 +15,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.message.DirectiveMessage.StoreAccepted;
 import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,7 +109,8 @@ class StoreMarkerTest {
   @Test
   void anAgentLearnsWhetherItsStoreIsTheRegions() throws Exception {
     StoreIdentity mine = new StoreIdentity(new StoreId("st-1"), Optional.of(CLUSTER));
-    StoreAcceptanceTracker admission = new StoreAcceptanceTracker(NORTH, mine);
+    StoreAcceptanceTracker admission =
+        new StoreAcceptanceTracker(SystemRuntime.INSTANCE, NORTH, mine);
     assertThat(admission.await(Duration.ZERO)).isEqualTo(Verdict.UNKNOWN);
 
     admission.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), CLUSTER));

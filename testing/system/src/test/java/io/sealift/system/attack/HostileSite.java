@@ -1,6 +1,7 @@
 package io.sealift.system.attack;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.AgentNetwork;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.SourceControlPortClient;
@@ -27,6 +28,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.tls.TlsCertificate;
@@ -56,7 +58,11 @@ final class HostileSite implements AutoCloseable {
   private final GrantKeyPair keys = GrantKeyPair.generate();
   private final TlsCertificate certificate = ClientCertificates.create(ID, Clock.systemUTC());
   private final BlockClient blocks =
-      new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, new SimpleMeterRegistry());
+      new BlockClient(
+          BlockConnection::open,
+          signer,
+          BlockConnection.Timeouts.DEFAULT,
+          new SimpleMeterRegistry());
   private final TaskMessage.CopySegment task;
   private final AgentRegistered source;
 
@@ -132,7 +138,8 @@ final class HostileSite implements AutoCloseable {
   }
 
   void fetchKey() throws FailureException {
-    new SourceControlPortClient(signer, keys, certificate.keyManagers())
+    new SourceControlPortClient(
+            SystemRuntime.INSTANCE, signer, keys, AgentNetwork.SYSTEM.control().apply(certificate))
         .request(
             source,
             task.grantTicket(),

@@ -23,6 +23,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.cipher.TransferCipher;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -137,7 +138,11 @@ final class ChannelTargets {
       hashes().require(source.hashes());
       SegmentReceiver receiver =
           new SegmentReceiver(
-              source.hashes(), ChannelTargets::requireGenuine, buffer, StopSignal.NONE);
+              SystemRuntime.INSTANCE,
+              source.hashes(),
+              ChannelTargets::requireGenuine,
+              buffer,
+              StopSignal.NONE);
       source.patch(
           receiver,
           DeltaBase.of(DISK),
@@ -187,7 +192,10 @@ final class ChannelTargets {
 
   private static SealedChannel channel(byte[] messages) {
     return new SealedChannel(
-        new Peer(frames(messages)), TransferCipher.ofClient(KEY), StopSignal.NONE);
+        SystemRuntime.INSTANCE,
+        new Peer(frames(messages)),
+        TransferCipher.ofClient(KEY),
+        StopSignal.NONE);
   }
 
   /** Seals the messages. The content of a negative kind is sent as it is, to fuzz the frames. */

@@ -77,9 +77,11 @@ class TicketKeyIT {
             health,
             new DirectiveListener(
                 agent,
-                new TargetDirectives(NORTH),
+                new TargetDirectives(SystemRuntime.INSTANCE, NORTH),
                 new StoreAcceptanceTracker(
-                    NORTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
+                    SystemRuntime.INSTANCE,
+                    NORTH,
+                    new StoreIdentity(new StoreId("st-1"), Optional.empty())),
                 new KeyDirectiveTracker(new RegionId("south")),
                 new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
                 InstantSource.system()));
