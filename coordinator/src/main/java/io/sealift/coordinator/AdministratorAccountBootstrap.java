@@ -13,7 +13,7 @@ import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,12 +32,12 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
   private final Path file;
   private final IdSource ids;
   private final SecretSealer sealer;
-  private final Clock clock;
+  private final InstantSource clock;
   private volatile AccessKey key;
   private volatile boolean isNew;
 
   /** Reads the administrator's access key from {@code file}, or creates the file with a new key. */
-  AdministratorAccountBootstrap(Path file, IdSource ids, SecretSealer sealer, Clock clock)
+  AdministratorAccountBootstrap(Path file, IdSource ids, SecretSealer sealer, InstantSource clock)
       throws IOException {
     this.file = file;
     this.ids = ids;

@@ -4,9 +4,8 @@ import io.sealift.coordinator.api.ApiServer;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
-import io.sealift.coordinator.progress.SiteContacts;
-import io.sealift.model.RegionId;
 import io.sealift.runtime.telemetry.CertificateGauges;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.tls.ApiCertificateSelector;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.CertificateMonitor;
@@ -16,38 +15,33 @@ import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The ports on which a coordinator listens. */
-record ApiPorts(int api, int metrics) {
+public record ApiPorts(int api, int metrics) {
   /**
    * Starts the API and metrics servers, and returns their ports.
    *
    * @param opened receives each resource that the caller must close, even if this method fails
    */
   static ApiPorts open(
-      CoordinatorSettings settings, ApiServices services, Consumer<AutoCloseable> opened)
+      CoordinatorSettings settings,
+      ApiServices services,
+      RoleMetricsRegistry telemetry,
+      Consumer<AutoCloseable> opened)
       throws IOException, InterruptedException {
-    // Before the first answer, so that none blames a site for this coordinator's downtime.
-    SiteContacts contacts = services.agents().contacts();
-    Predicate<RegionId> isLocal = services.backups()::isLocal;
-    BooleanSupplier isKafkaDown = services.health()::isKafkaDown;
-    Instant now = services.clock().instant();
-    services.view().visit(state -> contacts.start(state, isLocal, isKafkaDown, now));
 
     Vertx vertx = ApiServer.newVertx(settings.api());
     opened.accept(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
     Optional<ApiCertificateSelector> shown =
         settings.certificate().isEmpty()
             ? Optional.empty()
-            : Optional.of(certificates(settings, services, opened));
-    ApiServer server = new ApiServer(vertx, settings.api().withCertificate(shown), services);
+            : Optional.of(certificates(settings, services, telemetry, opened));
+    ApiServer server =
+        new ApiServer(vertx, settings.api().withCertificate(shown), services, telemetry);
     opened.accept(server);
     int api = server.start();
     server.startOnLoopback(settings.loopbackPort());
@@ -56,9 +50,12 @@ record ApiPorts(int api, int metrics) {
   }
 
   private static ApiCertificateSelector certificates(
-      CoordinatorSettings settings, ApiServices services, Consumer<AutoCloseable> opened)
+      CoordinatorSettings settings,
+      ApiServices services,
+      RoleMetricsRegistry telemetry,
+      Consumer<AutoCloseable> opened)
       throws IOException {
-    InstantSource clock = services.clock();
+    InstantSource clock = services.runtime();
     CertificateFiles files = settings.certificate().orElseThrow();
     CertificateFiles ownFiles = ofCluster(settings).orElse(files);
     CertificateMonitor own =
@@ -74,8 +71,7 @@ record ApiPorts(int api, int metrics) {
             configured.problem().isPresent() && configured.current().equals(substitute)
                 ? own.current()
                 : configured.current();
-    CertificateGauges.register(
-        services.telemetry().registry(), "api", clock, () -> shown.get().expiresAt());
+    CertificateGauges.register(telemetry.registry(), "api", clock, () -> shown.get().expiresAt());
     services.certificates().watch(Holder.API, () -> shown.get().certificate());
     services.certificates().watchApiFiles(configured::problem);
     return new ApiCertificateSelector(shown, own::current);

@@ -1,6 +1,5 @@
 package io.sealift.coordinator;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.access.KafkaAccessReconciler;
 import io.sealift.coordinator.access.RegionRemovalMarkers;
 import io.sealift.coordinator.account.AccessKeyFactory;
@@ -16,20 +15,22 @@ import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.audit.KeyRegionLookup;
 import io.sealift.coordinator.backup.ClusterBackupService;
+import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource.MachineFiles;
+import io.sealift.coordinator.backup.JournalTopicClient;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.engine.DecisionEngine;
+import io.sealift.coordinator.engine.EngineEnvironment;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.engine.KafkaCommandSender;
 import io.sealift.coordinator.engine.KafkaJobArchive;
 import io.sealift.coordinator.engine.OutboxMessageFactory;
 import io.sealift.coordinator.engine.SpaceCheckingCommandSender;
-import io.sealift.coordinator.engine.TaskLagMonitor;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
 import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.problem.CoordinatorHealth;
@@ -47,28 +48,21 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.IdSource;
-import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AgentRegistrationListener;
-import io.sealift.net.kafka.BrokerDiskMonitor;
 import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.KafkaStartupWait;
-import io.sealift.net.kafka.Principals;
-import io.sealift.net.kafka.TopicMonitor;
-import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicSubscription;
 import io.sealift.net.kafka.Topics;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.SystemRuntime;
-import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -93,10 +87,10 @@ public final class Coordinator implements AutoCloseable {
   private static final Duration JOURNAL_TIMEOUT = Duration.ofMinutes(5);
 
   private final Deque<AutoCloseable> closers = new ArrayDeque<>();
-  private final Clock clock = Clock.systemUTC();
-  private final IdSource ids = new RandomIdSource();
+  private final RoleRuntime runtime;
+  private final IdSource ids;
   private final ClusterStateReplica view = new ClusterStateReplica();
-  private final CompletionWaiter operations = new CompletionWaiter(view);
+  private final CompletionWaiter operations;
   private final LiveAgents agents = new LiveAgents();
   private final NonceCache nonces = new NonceCache(view);
   private final AccessKeyUseTracker lastUses = new AccessKeyUseTracker();
@@ -106,7 +100,7 @@ public final class Coordinator implements AutoCloseable {
   private final AdministratorAccountBootstrap administrator;
   private final SecretSealer sealer;
   private final JournalHighWaterMark mark;
-  private final RoleMetricsRegistry telemetry;
+  private final CoordinatorEnvironment environment;
   private final CoordinatorAuditLogger audits;
   private final EnginePolicy policy;
   private final KafkaAccessReconciler kafkaAccess;
@@ -117,10 +111,13 @@ public final class Coordinator implements AutoCloseable {
   private ApiPorts ports = new ApiPorts(0, 0);
 
   private Coordinator(
-      CoordinatorSettings settings, RoleMetricsRegistry telemetry, MachineFiles machine)
+      CoordinatorSettings settings, CoordinatorEnvironment environment, MachineFiles machine)
       throws IOException {
     this.settings = settings;
-    this.telemetry = telemetry;
+    this.environment = environment;
+    this.runtime = environment.runtime();
+    this.ids = runtime.ids();
+    this.operations = new CompletionWaiter(view, runtime);
     Directories.create(settings.dataDirectory());
     CoordinatorDataDirectory files = new CoordinatorDataDirectory(settings.dataDirectory());
     // Do this before writing any file: it fails if the cluster has an unsupported data format.
@@ -129,10 +126,8 @@ public final class Coordinator implements AutoCloseable {
         settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
     this.sealer = SecretSealer.open(files.secrets());
     this.administrator =
-        new AdministratorAccountBootstrap(files.administrator(), ids, sealer, clock);
-    var trail =
-        AuditTrail.open(
-            settings.audit(), coordinatorId, telemetry.registry(), SystemRuntime.INSTANCE);
+        new AdministratorAccountBootstrap(files.administrator(), ids, sealer, runtime);
+    var trail = AuditTrail.open(settings.audit(), coordinatorId, environment.meters(), runtime);
     this.audits = opened(new CoordinatorAuditLogger(trail, KeyRegionLookup.of(view)));
     RegionRemovalMarkers removals = new RegionRemovalMarkers(files.removedRegions());
     this.policy =
@@ -146,65 +141,65 @@ public final class Coordinator implements AutoCloseable {
     this.kafkaAccess =
         opened(
             new KafkaAccessReconciler(
-                settings.kafka(),
+                environment.kafka(),
                 settings.authority().flatMap(own -> own.kafkaAdmin(servers)),
                 (short) settings.replicationFactor(),
                 view,
                 removals,
-                clock));
+                runtime));
     String forSites =
         settings.authority().flatMap(CertificateAuthoritySettings::joinKafka).orElse(servers);
     this.certificates =
-        opened(new ClusterCertificates(settings.authority(), forSites, view, clock));
-    this.backups = settings.backups(machine, view, clock);
+        opened(new ClusterCertificates(settings.authority(), forSites, view, runtime));
+    var journal = new JournalTopicClient(environment.kafka(), runtime);
+    var source = new HeadOfficeBackupSource(files, journal, machine);
+    this.backups =
+        new ClusterBackupService(files, settings.backupDirectory(), source, view, runtime);
   }
 
-  private void open(Consumer<String> waits)
-      throws IOException, InterruptedException, TimeoutException {
-    KafkaSettings kafka = settings.kafka();
-    KafkaHealth health = new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE);
-    certificates.watchKafka(kafka, telemetry.registry());
-    new KafkaStartupWait(kafka, waits).untilReachable();
+  private void open() throws IOException, InterruptedException, TimeoutException {
+
+    KafkaHealth health = new KafkaHealth(environment.meters(), runtime);
+    certificates.watchKafka(settings.kafka(), environment.meters());
+    TopicClients kafka = environment.connect(health);
     kafkaAccess.prepare(List.of());
-    KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, ids));
-    TicketSigner tickets = new TicketSigner(coordinatorId);
+    KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, runtime));
+    TicketSigner tickets = new TicketSigner(coordinatorId, runtime.monotonic());
     JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
-    TopicReader journal = opened(TopicReader.ofJournal(kafka, health, followed, clock));
+    TopicSubscription journal = opened(environment.readJournal(health, followed));
     journal.awaitCaughtUp(JOURNAL_TIMEOUT);
-    StartupChecks checks = new StartupChecks(settings, view, mark, sealer);
+    StartupChecks checks = new StartupChecks(settings, view, mark, sealer, runtime);
     checks.run();
     isCaughtUp = true;
     Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
     kafkaAccess.prepare(regions.get());
     // Announce the ticket key to agents before the engine and the API start signing tickets.
     Duration interval = TicketKeyAnnouncer.INTERVAL;
-    var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, health, clock, interval));
-    DecisionEngine engine = opened(startEngine(kafka, tickets, health, followed));
+    var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, runtime, interval));
+    DecisionEngine engine = opened(startEngine(tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
-    KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine));
+    KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine, runtime));
     announcer.publishAddresses(
-        agents, view, clock, () -> engine.isOwner() && !health.isUnreachable(), views::send);
+        agents, view, () -> engine.isOwner() && !health.isUnreachable(), views::send);
     var files = new CoordinatorDataDirectory(settings.dataDirectory());
-    opened(agents.diagnoses().persistIn(files.diagnoses()));
-    var listener = new AgentRegistrationListener(agents, clock, clock).observedBy(this::heard);
-    listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
+    opened(agents.diagnoses().persistIn(files.diagnoses(), runtime));
+    var listener = new AgentRegistrationListener(agents, runtime, runtime).observedBy(this::heard);
+    listener.observedBy((message, at) -> views.answer(message, at, agents, runtime.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
-    opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
-    opened(new ProgressReportConsumer(progress, view::visit, clock).start(kafka, regions, health));
-    KafkaJobArchive archive = opened(new KafkaJobArchive(kafka, health));
-    KafkaNonceLog nonceLog = opened(new KafkaNonceLog(kafka, nonces, health, ids, clock));
+    opened(kafka.read(topics, Optional.empty(), listener));
+    opened(new ProgressReportConsumer(progress, view::visit, runtime).start(kafka, regions));
+    KafkaJobArchive archive = opened(new KafkaJobArchive(environment.kafka(), kafka, runtime));
+    KafkaNonceLog nonceLog = opened(new KafkaNonceLog(kafka, nonces, runtime));
     nonceLog.awaitCaughtUp(JOURNAL_TIMEOUT);
-    watch(
-        kafka,
-        health,
-        regions,
+    Consumer<String> recreated =
         topic -> {
           journal.recreated(topic);
           engine.recreated(topic);
           announcer.recreated(topic);
           nonceLog.recreated(topic);
           archive.recreated(topic);
-        });
+        };
+    var shortage = environment.watchKafka(health, regions, recreated, closers::push);
     Supplier<Optional<String>> failure =
         () ->
             journal
@@ -217,10 +212,16 @@ public final class Coordinator implements AutoCloseable {
     checks.awaitAccounts(accounts, engine, regions.get());
     kafkaAccess.start();
     certificates.start(announcer::publish);
-    views.start(policy.catalog(), sealer, agents, clock);
-    opened(backups).start(views.forBackups(agents, clock));
-    opened(PeriodicCommands.start(view, sender, lastUses, agents.hosts(), clock));
-    startApi(sender, archive, nonceLog, tickets, health, failure);
+    views.start(policy.catalog(), sealer, agents);
+    opened(backups).start(views.forBackups(agents));
+    opened(PeriodicCommands.start(view, sender, lastUses, agents.hosts(), runtime));
+    startApi(
+        sender,
+        archive,
+        nonceLog,
+        tickets,
+        new CoordinatorHealth(health, failure, shortage),
+        shortage);
     LOGGER
         .atInfo()
         .addKeyValue("coordinatorId", coordinatorId)
@@ -228,18 +229,6 @@ public final class Coordinator implements AutoCloseable {
         .addKeyValue("metricsPort", metricsPort())
         .addKeyValue("owner", engine.isOwner())
         .log("coordinator started");
-  }
-
-  private void watch(
-      KafkaSettings kafka,
-      KafkaHealth health,
-      Supplier<Set<RegionId>> regions,
-      Consumer<String> replaced) {
-    MeterRegistry meters = telemetry.registry();
-    TopicMonitor topics =
-        opened(TopicMonitor.start(kafka, health, Principals.COORDINATOR, regions, replaced));
-    meters.gauge(MetricNames.KAFKA_UNDERREPLICATED, topics, TopicMonitor::underreplicated);
-    opened(TaskLagMonitor.start(kafka, regions, meters));
   }
 
   /**
@@ -260,10 +249,17 @@ public final class Coordinator implements AutoCloseable {
       Consumer<String> waits,
       MachineFiles machine)
       throws IOException, InterruptedException, TimeoutException {
-    Coordinator coordinator = new Coordinator(settings, telemetry, machine);
+    return start(settings, new SystemEnvironment(settings, telemetry, waits), machine);
+  }
+
+  /** Starts a coordinator in this environment. */
+  public static Coordinator start(
+      CoordinatorSettings settings, CoordinatorEnvironment environment, MachineFiles machine)
+      throws IOException, InterruptedException, TimeoutException {
+    Coordinator coordinator = new Coordinator(settings, environment, machine);
     boolean serves = false;
     try {
-      coordinator.open(waits);
+      coordinator.open();
       serves = true;
       return coordinator;
     } finally {
@@ -291,14 +287,14 @@ public final class Coordinator implements AutoCloseable {
     }
     if (entity instanceof EngineClaim claim) {
       mark.recordGeneration(claim.generation());
-      agents.engineClaimed(clock.instant());
+      agents.engineClaimed(runtime.instant());
     }
     // Save the journal position only once caught up, to avoid a file write per replayed record.
     if (entity instanceof JournalRevision && isCaughtUp) {
       mark.recordPosition(view.read(JournalRevision::history));
     }
     if (entity instanceof Region region) {
-      agents.follow(region, clock.instant());
+      agents.follow(region, runtime.instant());
     }
     sender.seen(entity);
     operations.seen(entity);
@@ -310,16 +306,15 @@ public final class Coordinator implements AutoCloseable {
   }
 
   private DecisionEngine startEngine(
-      KafkaSettings kafka, TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
+      TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
     UserEventRouter events = new UserEventRouter(progress::of, ids, kafkaAccess.servesProducers());
     return DecisionEngine.start(
-        kafka,
+        environment.kafka(),
         new DecisionEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
         () -> new EngineDecider(policy, ids, sealer.signer().verifier()),
         new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
         new OutboxMessageFactory(events, tickets, sealer.signer(), administrator),
-        new DecisionEngine.EngineEnvironment(
-            clock, telemetry.registry(), followed, mark, health, audits));
+        new EngineEnvironment(runtime, environment.meters(), followed, mark, health, audits));
   }
 
   private void startApi(
@@ -327,18 +322,13 @@ public final class Coordinator implements AutoCloseable {
       JobArchive archive,
       NonceLog nonceLog,
       TicketSigner tickets,
-      KafkaHealth kafka,
-      Supplier<Optional<String>> failure)
+      CoordinatorHealth health,
+      Supplier<Optional<String>> shortage)
       throws IOException, InterruptedException {
-
-    long reserve = settings.diskReserve().bytes();
-    BrokerDiskMonitor disks =
-        opened(BrokerDiskMonitor.start(settings.kafka(), reserve, telemetry.registry()));
-    CoordinatorHealth health = new CoordinatorHealth(kafka, failure, disks::shortage);
     ApiServices services =
         new ApiServices(
             coordinatorId,
-            new SpaceCheckingCommandSender(health.watching(sender), disks::shortage, clock),
+            new SpaceCheckingCommandSender(health.watching(sender), shortage, runtime),
             view,
             archive,
             agents,
@@ -348,15 +338,14 @@ public final class Coordinator implements AutoCloseable {
                 sealer,
                 nonces,
                 nonceLog,
-                AuthFailureLimiter.withDefaultLimit(telemetry.registry()),
+                AuthFailureLimiter.withDefaultLimit(environment.meters()),
                 lastUses),
             new AccessKeyFactory(sealer, ids),
             tickets,
-            new CopyDryRunPlanner(policy, agents, clock),
+            new CopyDryRunPlanner(policy, agents, runtime),
             policy.catalog(),
             settings.maxTargets(),
             operations,
-            telemetry,
             audits,
             AuditReader.of(settings.audit()),
             health,
@@ -364,8 +353,11 @@ public final class Coordinator implements AutoCloseable {
             certificates,
             backups,
             ids,
-            clock);
-    ports = ApiPorts.open(settings, services, closers::push);
+            runtime);
+    // Before the first answer, so that none blames a site for this coordinator's downtime.
+    Instant now = runtime.instant();
+    view.visit(state -> agents.contacts().start(state, backups::isLocal, health::isKafkaDown, now));
+    ports = environment.serve(services, closers::push);
   }
 
   public int metricsPort() {

@@ -1,13 +1,8 @@
 package io.sealift.coordinator;
 
-import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.api.ApiSettings;
-import io.sealift.coordinator.backup.ClusterBackupService;
-import io.sealift.coordinator.backup.HeadOfficeBackupSource;
-import io.sealift.coordinator.backup.JournalTopicClient;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
-import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.rules.TransferModeSetting;
@@ -22,12 +17,10 @@ import io.sealift.runtime.config.ConfigReader;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.config.ExposedPortCheck;
-import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.LogFormat;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.CertificateSettings;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -259,14 +252,6 @@ public record CoordinatorSettings(
 
   public CoordinatorSettings {
     regions = Set.copyOf(regions);
-  }
-
-  ClusterBackupService backups(
-      HeadOfficeBackupSource.MachineFiles machine, ClusterStateReplica view, Clock clock) {
-    CoordinatorDataDirectory files = new CoordinatorDataDirectory(dataDirectory);
-    var source = new HeadOfficeBackupSource(files, new JournalTopicClient(kafka), machine);
-    return new ClusterBackupService(
-        files, backupDirectory, source, view, clock, SystemRuntime.INSTANCE.monotonic());
   }
 
   /**

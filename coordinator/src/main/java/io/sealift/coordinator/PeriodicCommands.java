@@ -6,10 +6,9 @@ import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.progress.RepeatedHostReports;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.TraceParentFactory;
-import java.time.InstantSource;
 import java.util.Map;
 
 /** Passes to the engine, in batches, the facts that are too frequent for a command each. */
@@ -22,8 +21,8 @@ final class PeriodicCommands {
       CommandSender sender,
       AccessKeyUseTracker keys,
       RepeatedHostReports hosts,
-      InstantSource clock) {
-    Worker timer = SystemRuntime.INSTANCE.worker("periodic-commands");
+      RoleRuntime runtime) {
+    Worker timer = runtime.worker("periodic-commands");
     timer.repeat(
         AccessKeyUseTracker.INTERVAL, AccessKeyUseTracker.INTERVAL, () -> keys.flush(view, sender));
     timer.repeat(
@@ -31,7 +30,7 @@ final class PeriodicCommands {
         RepeatedHostReports.INTERVAL,
         () -> {
           for (Map<String, Long> batch :
-              view.read(state -> hosts.takeBatches(state, clock.instant()))) {
+              view.read(state -> hosts.takeBatches(state, runtime.instant()))) {
             var unused =
                 sender
                     .send(

@@ -14,13 +14,12 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,10 +28,11 @@ record StartupChecks(
     CoordinatorSettings settings,
     ClusterStateReplica view,
     JournalHighWaterMark mark,
-    SecretSealer sealer) {
+    SecretSealer sealer,
+    RoleRuntime runtime) {
   private static final Logger LOGGER = LoggerFactory.getLogger(StartupChecks.class);
   private static final Duration ACCOUNT_TIMEOUT = Duration.ofMinutes(1);
-  private static final long ENGINE_CHECK_MILLIS = 100;
+  private static final Duration ENGINE_CHECK = Duration.ofMillis(100);
 
   void run() throws IOException {
     view.incomplete()
@@ -63,9 +63,9 @@ record StartupChecks(
    */
   void awaitAccounts(CountDownLatch accounts, DecisionEngine engine, Set<RegionId> regions)
       throws InterruptedException {
-    long deadline = System.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
-    while (!accounts.await(ENGINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (engine.failure().isPresent() || System.nanoTime() - deadline > 0) {
+    long deadline = runtime.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
+    while (!runtime.await(accounts::await, ENGINE_CHECK)) {
+      if (engine.failure().isPresent() || runtime.nanoTime() - deadline > 0) {
         LOGGER.atWarn().log("serving a cluster without accounts: the engine has no owner");
         return;
       }
@@ -73,16 +73,13 @@ record StartupChecks(
     // Wait briefly until the journal has all configured regions. The wait is limited, because a
     // newly configured region is added only when the engine gets a new owner.
     var retries =
-        new RetryLoop(
-            SystemRuntime.INSTANCE,
-            Backoff.NEARBY,
-            CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
+        new RetryLoop(runtime, Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
       retries.pause();
     }
     // If the journal has lost records, wait until the engine has suspended the access keys. A lost
     // record may have disabled one.
-    var claim = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, ACCOUNT_TIMEOUT);
+    var claim = new RetryLoop(runtime, Backoff.NEARBY, ACCOUNT_TIMEOUT);
     while (lacksMarkedPosition() && engine.failure().isEmpty() && !claim.isOver()) {
       claim.pause();
     }

@@ -14,6 +14,7 @@ import io.sealift.coordinator.backup.JournalSummary;
 import io.sealift.coordinator.backup.JournalTopicClient;
 import io.sealift.coordinator.backup.KeyRingBackupBundler;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
+import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Region;
@@ -25,6 +26,7 @@ import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.message.ForwardCompatibleJson;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +56,8 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
     EngineGeneration seen = seen();
     JournalRestore records = new JournalRestore(backup.file().toString(), backup::journal);
     try (RestoreKafkaConnector.Connection connection = kafka.open(run.replaceJournal())) {
-      JournalTopicClient journal = new JournalTopicClient(connection.settings());
+      JournalTopicClient journal =
+          new JournalTopicClient(new BrokerClients(connection.settings()), SystemRuntime.INSTANCE);
       Optional<JournalTopicClient.OffsetRange> extent = journal.extent();
       Optional<JournalSummary> present =
           !run.replaceJournal() && extent.isPresent() && extent.get().first() == 0

@@ -54,6 +54,11 @@ public record KafkaTopicClients(KafkaSettings settings, KafkaHealth health)
     }
 
     @Override
+    public void connect() {
+      var unused = producer.get();
+    }
+
+    @Override
     public void close(Duration timeout) {
       producer.close(timeout);
     }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
@@ -26,7 +26,7 @@ public final class StalledFetchDetector {
   // fetch waits at least half a second.
   private static final double MANY_FETCHES = 20;
 
-  private @Nullable KafkaConsumer<?, ?> watched;
+  private @Nullable Consumer<?, ?> watched;
   private List<? extends Metric> counters = List.of();
   private double fetches;
   private Map<TopicPartition, Long> behind = Map.of();
@@ -39,7 +39,7 @@ public final class StalledFetchDetector {
    * @throws KafkaException also if existing records are not delivered after many requests, or if
    *     the client does not understand the broker's answer
    */
-  public <K, V> ConsumerRecords<K, V> poll(KafkaConsumer<K, V> consumer, Duration timeout) {
+  public <K, V> ConsumerRecords<K, V> poll(Consumer<K, V> consumer, Duration timeout) {
     ConsumerRecords<K, V> records;
     try {
       records = consumer.poll(timeout);
@@ -52,7 +52,7 @@ public final class StalledFetchDetector {
     return records;
   }
 
-  private void check(KafkaConsumer<?, ?> consumer) {
+  private void check(Consumer<?, ?> consumer) {
     checkedAt = System.nanoTime();
     if (!consumer.equals(watched)) {
       watched = consumer;
@@ -69,13 +69,13 @@ public final class StalledFetchDetector {
     }
   }
 
-  private static List<? extends Metric> counters(KafkaConsumer<?, ?> consumer) {
+  private static List<? extends Metric> counters(Consumer<?, ?> consumer) {
     return consumer.metrics().values().stream()
         .filter(metric -> metric.metricName().name().equals("fetch-total"))
         .toList();
   }
 
-  private Map<TopicPartition, Long> behind(KafkaConsumer<?, ?> consumer) {
+  private Map<TopicPartition, Long> behind(Consumer<?, ?> consumer) {
     Map<TopicPartition, Long> found = new HashMap<>();
     consumer
         .endOffsets(consumer.assignment(), TIMEOUT)

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.access;
 
+import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.SuspendedRight;
@@ -9,12 +10,10 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.TopicMismatchException;
-import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -54,14 +53,14 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
       "the coordinator may not change Kafka's access rules; put the certificate \"admin\" into its"
           + " authority.directory";
 
-  private final Clock clock;
-  private final KafkaSettings own;
+  private final RoleRuntime runtime;
+  private final KafkaClients own;
   private final Optional<ClusterProvisioner> admin;
   private final Optional<ProducerAclReconciler> producers;
   private final short replicas;
   private final ClusterStateReplica view;
   private final RegionRemovalMarkers removals;
-  private final Worker thread = SystemRuntime.INSTANCE.worker("kafka-access");
+  private final Worker thread;
   private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
 
   /**
@@ -76,14 +75,15 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   }
 
   public KafkaAccessReconciler(
-      KafkaSettings own,
+      KafkaClients own,
       Optional<KafkaSettings> admin,
       short replicas,
       ClusterStateReplica view,
       RegionRemovalMarkers removals,
-      Clock clock) {
-    this.clock = clock;
+      RoleRuntime runtime) {
+    this.runtime = runtime;
     this.own = own;
+    this.thread = runtime.worker("kafka-access");
     this.admin = admin.map(ClusterProvisioner::new);
     this.producers = this.admin.map(rights -> new ProducerAclReconciler(rights, replicas));
     this.replicas = replicas;
@@ -134,7 +134,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
       admin.get().provision(regions, users, replicas);
     } else {
       try {
-        new TopicProvisioner(own.admin()).provision(regions, replicas);
+        own.createTopics(regions, replicas);
       } catch (UnsupportedVersionException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -162,7 +162,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
       // Update the producers' ACLs even if the regions' update failed, so that a disabled access
       // key still loses its access.
       if (producers.isPresent()) {
-        producers.get().follow(view, clock.instant());
+        producers.get().follow(view, runtime.instant());
       }
     }
   }
@@ -221,7 +221,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   @Override
   public int lowestGeneration() {
     return admin.isPresent()
-        ? Math.toIntExact(Duration.between(EPOCH, clock.instant()).toSeconds())
+        ? Math.toIntExact(Duration.between(EPOCH, runtime.instant()).toSeconds())
         : 1;
   }
 
@@ -259,7 +259,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   private String initKafka() {
     return "sealift init kafka --bootstrap-servers %s --admin-config FILE"
-        .formatted(own.bootstrapServers());
+        .formatted(own.settings().bootstrapServers());
   }
 
   @Override
@@ -278,11 +278,11 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
         () -> {
           apply();
           if (admin.isEmpty()) {
-            return own.hasTls()
+            return own.settings().hasTls()
                 ? Optional.of("%s --remove %s".formatted(initKafka(), region.region()))
                 : Optional.empty();
           }
-          Thread.sleep(UNREAD.toMillis());
+          runtime.sleep(UNREAD);
           if (!view.regions().contains(region.region())) {
             admin.get().deleteTopics(List.of(region.region()));
           }

@@ -8,49 +8,18 @@ import io.sealift.coordinator.alibaba.rpc.RpcServer;
 import io.sealift.coordinator.api.agent.KeyCheckClient;
 import io.sealift.coordinator.api.console.ConsoleServer;
 import io.sealift.coordinator.api.framing.StrictRequestDecoder;
-import io.sealift.coordinator.api.rest.AccountsResource;
-import io.sealift.coordinator.api.rest.AuditResource;
-import io.sealift.coordinator.api.rest.BackupsResource;
-import io.sealift.coordinator.api.rest.DownloadsResource;
-import io.sealift.coordinator.api.rest.DryRunKeyChecks;
-import io.sealift.coordinator.api.rest.HealthAndOpenApiResource;
-import io.sealift.coordinator.api.rest.HoldsResource;
-import io.sealift.coordinator.api.rest.HostReportsResource;
-import io.sealift.coordinator.api.rest.ImageNamesResource;
-import io.sealift.coordinator.api.rest.ImagesResource;
-import io.sealift.coordinator.api.rest.ImportsResource;
-import io.sealift.coordinator.api.rest.JobsResource;
-import io.sealift.coordinator.api.rest.JoinResource;
-import io.sealift.coordinator.api.rest.KeysResource;
-import io.sealift.coordinator.api.rest.OperationsResource;
-import io.sealift.coordinator.api.rest.QuotasResource;
-import io.sealift.coordinator.api.rest.RecoveryResource;
-import io.sealift.coordinator.api.rest.RegionChangesResource;
-import io.sealift.coordinator.api.rest.RegionLogsResource;
-import io.sealift.coordinator.api.rest.RegionsResource;
-import io.sealift.coordinator.api.rest.ResourceGroupsResource;
-import io.sealift.coordinator.api.rest.SessionsResource;
-import io.sealift.coordinator.api.rest.SharesResource;
-import io.sealift.coordinator.api.rest.SnapshotsResource;
-import io.sealift.coordinator.api.rest.TransferTicketIssuer;
-import io.sealift.coordinator.api.rest.WebhooksResource;
-import io.sealift.coordinator.http.CommandGateway;
 import io.sealift.coordinator.http.RequestPipeline;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.http.SessionCookie;
-import io.sealift.coordinator.problem.ProblemMonitor;
-import io.sealift.coordinator.problem.WebhookNotifier;
-import io.sealift.coordinator.query.CatalogReader;
-import io.sealift.coordinator.query.ImageNameReader;
-import io.sealift.coordinator.query.JobLookup;
-import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.query.RegionReader;
+import io.sealift.coordinator.problem.HttpWebhookTransport;
 import io.sealift.net.dial.PortKind;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.ConnectionLimitingTransport;
 import io.sealift.net.server.PathProbeHandler;
 import io.sealift.net.server.TcpSocketTuning;
 import io.sealift.runtime.config.Loopback;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -59,7 +28,6 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +54,7 @@ public final class ApiServer implements AutoCloseable {
   private static final String RPC_PATH = "/";
   private static final String STRICT_TRANSPORT = "Strict-Transport-Security";
   private static final String ONE_YEAR = "max-age=31536000";
-  private static final Duration QUEUE_PICTURE_AGE = Duration.ofMillis(500);
+
   private static final long START_SECONDS = 30;
   private static final long STOP_SECONDS = 5;
 
@@ -94,7 +62,7 @@ public final class ApiServer implements AutoCloseable {
   private final ThreadPoolExecutor workers;
   private final HttpServer server;
   private final HttpServer metrics;
-  private final ProblemMonitor problems;
+  private final RestApi rest;
   private final Supplier<HttpServer> newPlainServer;
   private final HttpServer plainMetrics;
   private final List<HttpServer> started = new CopyOnWriteArrayList<>();
@@ -102,46 +70,34 @@ public final class ApiServer implements AutoCloseable {
   private boolean hasLoopback;
 
   /** Assembles the server without listening yet. {@code vertx} must come from {@link #newVertx}. */
-  public ApiServer(Vertx vertx, ApiSettings settings, ApiServices services) {
+  public ApiServer(
+      Vertx vertx, ApiSettings settings, ApiServices services, RoleMetricsRegistry telemetry) {
     this.settings = settings;
     this.workers = workers(settings);
     SessionCookie cookie =
         settings.certificate().isPresent() ? SessionCookie.OVER_TLS : SessionCookie.IN_THE_CLEAR;
-    RequestPipeline pipeline =
-        new RequestPipeline(
-            services.authenticator(),
-            new RequestPipeline.Services(
-                workers,
-                services.view(),
-                new CommandGateway(services.commands(), workers),
-                services.clock(),
-                services.audits(),
-                settings.maxEventStreams()));
-    Function<SessionCookie, Routes> newRoutes =
-        own -> new Routes(vertx, pipeline, services.authenticator(), own, services.ids());
+    var webhooks = new HttpWebhookTransport(new ProxySettings(System.getenv()));
+    this.rest = RestApi.start(services, workers, settings.maxEventStreams(), webhooks);
     KeyCheckClient calls =
-        new KeyCheckClient(services.agents(), services.tickets(), services.clock());
-    this.problems = services.newProblemList();
-    Function<SessionCookie, Routes> api =
-        own -> addResources(newRoutes.apply(own), own, services, calls);
-    RpcServer rpc = rpc(pipeline, services);
+        new KeyCheckClient(services.agents(), services.tickets(), services.runtime());
+    Function<SessionCookie, Routes> api = own -> rest.routes(own, calls::checkKey);
+    RpcServer rpc = rpc(rest.pipeline(), services);
     ConsoleServer console = new ConsoleServer();
     Routes routes = api.apply(cookie);
     this.methods = routes.methods();
     this.server =
         server(vertx, HttpListenerOptions.of(settings))
-            .requestHandler(byPath(rpc, console, routes.handler()));
+            .requestHandler(byPath(rpc, console, routes.handler(vertx)));
     this.newPlainServer =
         () ->
             server(vertx, HttpListenerOptions.plain(settings))
                 .requestHandler(
-                    byPath(rpc, console, api.apply(SessionCookie.IN_THE_CLEAR).handler()));
+                    byPath(rpc, console, api.apply(SessionCookie.IN_THE_CLEAR).handler(vertx)));
     Handler<HttpServerRequest> page =
-        MetricsRoute.addTo(newRoutes.apply(cookie), services, problems).handler();
+        MetricsRoute.addTo(rest.emptyRoutes(cookie), services, rest.problems(), telemetry)
+            .handler(vertx);
     this.metrics = server(vertx, HttpListenerOptions.ofMetrics(settings)).requestHandler(page);
     this.plainMetrics = server(vertx, HttpListenerOptions.plain(settings)).requestHandler(page);
-    problems.start(
-        new WebhookNotifier(services.webhooks(), services.commands()), services.coordinatorId());
   }
 
   public static Vertx newVertx(ApiSettings settings) {
@@ -186,61 +142,6 @@ public final class ApiServer implements AutoCloseable {
             new KmsActionContext(services.view(), services.operations(), settings.kmsRegion()));
     return new RpcServer(
         pipeline, new RpcAuthenticator(services.authenticator(), settings.oldSignature()), actions);
-  }
-
-  private Routes addResources(
-      Routes routes, SessionCookie cookie, ApiServices services, KeyCheckClient calls) {
-    CatalogReader catalog = new CatalogReader(services.progress(), services.agents());
-    JobReader jobs = new JobReader(services.progress(), services.agents(), QUEUE_PICTURE_AGE);
-
-    CommandGateway commands = new CommandGateway(services.commands(), workers);
-    TransferTicketIssuer offers =
-        new TransferTicketIssuer(
-            services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
-    JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
-    DryRunKeyChecks keyTrials = new DryRunKeyChecks(calls::checkKey);
-    RegionReader regions = new RegionReader(services.agents(), services.progress());
-    List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
-
-    new ImagesResource(catalog).addTo(routes);
-    new DownloadsResource(offers).addTo(routes);
-    new SharesResource().addTo(routes);
-    new HoldsResource().addTo(routes);
-    new JobsResource(services.operations(), allJobs, services.dryRun(), keyTrials).addTo(routes);
-    new ImportsResource(offers).addTo(routes);
-    new ImageNamesResource(new ImageNameReader(catalog, jobs, services.catalogPolicy()))
-        .addTo(routes);
-    new HostReportsResource(services.agents().hosts()).addTo(routes);
-    new SnapshotsResource(catalog).addTo(routes);
-    new KeysResource(catalog).addTo(routes);
-    new QuotasResource().addTo(routes);
-    new AccountsResource(
-            services.view(),
-            commands,
-            services.accessKeys(),
-            services.authenticator().lastUses(),
-            services.certificates(),
-            services.kafkaAccess())
-        .addTo(routes);
-    new ResourceGroupsResource(services.ids()).addTo(routes);
-    new WebhooksResource(services.webhooks()).addTo(routes);
-    new AuditResource(services.auditLog()).addTo(routes);
-    new RegionsResource(regions, services.maxTargets(), problems, signingKeys).addTo(routes);
-    new RegionChangesResource(services.kafkaAccess()).addTo(routes);
-    new JoinResource(
-            services.certificates(),
-            regions,
-            services.authenticator().refusals(),
-            services.backups(),
-            services.accessKeys())
-        .addTo(routes);
-    new RegionLogsResource(services.agents().diagnoses()).addTo(routes);
-    new RecoveryResource().addTo(routes);
-    new BackupsResource(services.backups()).addTo(routes);
-    new OperationsResource(catalog, services.archive()).addTo(routes);
-    new HealthAndOpenApiResource(services.health()::whyNotReady).addTo(routes);
-    new SessionsResource(services.authenticator(), cookie, services.ids()).addTo(routes);
-    return routes;
   }
 
   // The queue cannot overflow, because each connection and each event stream has at most one task
@@ -323,7 +224,7 @@ public final class ApiServer implements AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("api did not close in time");
     } finally {
-      problems.close();
+      rest.close();
       workers.shutdown();
     }
   }

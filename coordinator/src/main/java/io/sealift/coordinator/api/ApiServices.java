@@ -9,21 +9,16 @@ import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.problem.CoordinatorHealth;
-import io.sealift.coordinator.problem.ProblemMonitor;
-import io.sealift.coordinator.problem.WebhookClient;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.JobArchive;
-import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.IdSource;
-import io.sealift.net.dial.ProxySettings;
 import io.sealift.operations.audit.AuditReader;
-import io.sealift.runtime.telemetry.RoleMetricsRegistry;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.security.ticket.TicketSigner;
-import java.time.InstantSource;
 import java.util.Optional;
 
 /**
@@ -45,7 +40,6 @@ public record ApiServices(
     CatalogPolicy catalogPolicy,
     int maxTargets,
     CompletionWaiter operations,
-    RoleMetricsRegistry telemetry,
     CoordinatorAuditLogger audits,
     Optional<AuditReader> auditLog,
     CoordinatorHealth health,
@@ -53,17 +47,4 @@ public record ApiServices(
     ClusterCertificates certificates,
     ClusterBackupService backups,
     IdSource ids,
-    InstantSource clock) {
-  WebhookClient webhooks() {
-    return new WebhookClient(accessKeys.sealer(), ids, new ProxySettings(System.getenv()));
-  }
-
-  ProblemMonitor newProblemList() {
-    return new ProblemMonitor(
-        view,
-        new RegionReader(agents, progress),
-        catalogPolicy,
-        new ProblemMonitor.LocalComponents(certificates, backups, health),
-        clock);
-  }
-}
+    RoleRuntime runtime) {}

@@ -5,6 +5,7 @@ import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.problem.ProblemMonitor;
 import io.sealift.protocol.api.ApiRoute;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,19 +20,17 @@ final class MetricsRoute {
 
   private MetricsRoute() {}
 
-  static Routes addTo(Routes routes, ApiServices services, ProblemMonitor problems) {
+  static Routes addTo(
+      Routes routes, ApiServices services, ProblemMonitor problems, RoleMetricsRegistry telemetry) {
 
     ClusterGauges gauges =
         new ClusterGauges(
-            services.view(),
-            services.agents(),
-            services.progress(),
-            services.telemetry().registry());
+            services.view(), services.agents(), services.progress(), telemetry.registry());
     Supplier<Response> scrape =
         () -> {
           gauges.refresh(
-              services.clock().instant(), problems.all(), services.backups().status().machines());
-          return Response.text(TYPE, services.telemetry().scrape());
+              services.runtime().instant(), problems.all(), services.backups().status().machines());
+          return Response.text(TYPE, telemetry.scrape());
         };
     AtomicReference<CompletableFuture<Response>> last =
         new AtomicReference<>(CompletableFuture.completedFuture(Response.text(TYPE, "")));

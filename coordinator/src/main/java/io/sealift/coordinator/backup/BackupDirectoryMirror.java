@@ -3,7 +3,7 @@ package io.sealift.coordinator.backup;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Scheduler;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,12 +32,13 @@ final class BackupDirectoryMirror implements AutoCloseable {
 
   private final Path path;
   private final BackupDirectory directory;
-  private final Worker thread = SystemRuntime.INSTANCE.worker("backup-directory");
+  private final Worker thread;
   private volatile Result result;
   private volatile boolean isBusy;
   private volatile Instant begunAt = Instant.MIN;
 
-  BackupDirectoryMirror(Path path) {
+  BackupDirectoryMirror(Path path, Scheduler scheduler) {
+    this.thread = scheduler.worker("backup-directory");
     this.path = path;
     this.directory = new BackupDirectory(path);
     this.result = new Result(path, "", false, Optional.empty());

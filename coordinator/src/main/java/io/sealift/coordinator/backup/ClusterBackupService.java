@@ -18,9 +18,8 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.AtomicFile;
-import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,11 +75,11 @@ public final class ClusterBackupService implements AutoCloseable {
 
   private final CoordinatorDataDirectory files;
   private final ClusterStateReplica view;
-  private final InstantSource clock;
+  private final RoleRuntime runtime;
   private final InstantSource steady;
   private final HeadOfficeBackupScheduler own;
   private final Optional<BackupDirectoryMirror> copy;
-  private final Worker thread = SystemRuntime.INSTANCE.worker("backups");
+  private final Worker thread;
   private final Map<Region, SiteBackupSynchronizer> exchanges = new ConcurrentHashMap<>();
   private final Map<String, Instant> lagsSince = new ConcurrentHashMap<>();
   private final AtomicBoolean hasNews = new AtomicBoolean();
@@ -105,14 +104,14 @@ public final class ClusterBackupService implements AutoCloseable {
       Optional<Path> directory,
       BackupSource source,
       ClusterStateReplica view,
-      InstantSource clock,
-      InstantSource steady) {
+      RoleRuntime runtime) {
     this.files = files;
     this.view = view;
-    this.clock = clock;
-    this.steady = steady;
+    this.runtime = runtime;
+    this.steady = runtime.monotonic();
+    this.thread = runtime.worker("backups");
     this.own = new HeadOfficeBackupScheduler(files, source, view, steady);
-    this.copy = directory.map(BackupDirectoryMirror::new);
+    this.copy = directory.map(path -> new BackupDirectoryMirror(path, runtime));
   }
 
   public void start(SiteChannel sites) {
@@ -218,7 +217,7 @@ public final class ClusterBackupService implements AutoCloseable {
       List<String> earlier =
           Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
       List<String> all =
-          Stream.concat(Stream.of(BootId.OWN), earlier.stream())
+          Stream.concat(Stream.of(runtime.bootId()), earlier.stream())
               .distinct()
               .limit(REMEMBERED_BOOTS)
               .toList();
@@ -302,7 +301,7 @@ public final class ClusterBackupService implements AutoCloseable {
   }
 
   private BackupClockReadings time() {
-    Instant now = clock.instant();
+    Instant now = runtime.instant();
     Instant confirmed = view.read(state -> ClockReading.confirmed(state, now));
     return new BackupClockReadings(
         now, steady.instant(), confirmed.isBefore(now) ? confirmed : now);

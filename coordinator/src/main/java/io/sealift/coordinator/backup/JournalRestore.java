@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -86,9 +85,9 @@ public final class JournalRestore {
       Instant now)
       throws IOException {
     Map<String, Object> properties =
-        journal.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
+        journal.kafka().settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
     properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TIMEOUT_MILLIS);
-    try (KafkaProducer<String, byte @Nullable []> producer = new KafkaProducer<>(properties)) {
+    try (var producer = journal.kafka().producer(properties)) {
       // Initialising also aborts any transaction left open by an interrupted restore.
       producer.initTransactions();
       if (!journal.summary().generation().equals(EngineGeneration.NONE)) {

@@ -1,20 +1,19 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.ClusterProvisioner;
-import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.StalledFetchDetector;
-import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -24,11 +23,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
@@ -42,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads, inspects and recreates the journal's Kafka topic, for backups and restores. Thread-safe.
  */
-public record JournalTopicClient(KafkaSettings settings) {
+public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
@@ -74,16 +72,10 @@ public record JournalTopicClient(KafkaSettings settings) {
    * @throws IOException if Kafka refuses or does not answer
    */
   public Optional<OffsetRange> extent() throws IOException, InterruptedException {
-    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT));
-        StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
-      Uuid id =
-          AdminFutures.await(admin.describeTopics(List.of(Topics.JOURNAL)).allTopicNames())
-              .values()
-              .iterator()
-              .next()
-              .topicId();
+    try (var consumer = kafka.consumer(kafka.settings().consumer())) {
+      String id = kafka.topicId(Topics.JOURNAL);
       long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
-      return Optional.of(new OffsetRange(id.toString(), first, end(consumer)));
+      return Optional.of(new OffsetRange(id, first, end(consumer)));
     } catch (UnknownTopicOrPartitionException e) {
       return Optional.empty();
     } catch (KafkaException e) {
@@ -137,8 +129,8 @@ public record JournalTopicClient(KafkaSettings settings) {
    * leave.
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, STOP_TIME);
-    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
+    RetryLoop retries = new RetryLoop(runtime, Backoff.POLL, STOP_TIME);
+    try (Admin admin = Admin.create(kafka.settings().admin(ADMIN_TIMEOUT))) {
       while (AdminFutures.await(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
           .values()
           .stream()
@@ -164,7 +156,7 @@ public record JournalTopicClient(KafkaSettings settings) {
    */
   public void recreate(Collection<RegionId> regions, Collection<RegionId> allowed, short replicas)
       throws IOException, InterruptedException {
-    ClusterProvisioner provisioner = new ClusterProvisioner(settings);
+    ClusterProvisioner provisioner = new ClusterProvisioner(kafka.settings());
     try {
       List<String> unused = provisioner.deleteJournal();
       provisioner.provision(regions, Principals.agents(allowed), replicas);
@@ -193,7 +185,7 @@ public record JournalTopicClient(KafkaSettings settings) {
     String reason =
         cause instanceof TimeoutException
             ? "Kafka at %s does not answer; start it, and run this command again"
-                .formatted(settings.bootstrapServers())
+                .formatted(kafka.settings().bootstrapServers())
             : cause instanceof AuthorizationException
                 ? "Kafka refuses; name the certificate of a super user with --admin-config"
                 : cause.getMessage();
@@ -201,36 +193,36 @@ public record JournalTopicClient(KafkaSettings settings) {
   }
 
   private void read(Sink sink) throws IOException {
-    try (StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
+    try (var consumer = kafka.consumer(kafka.settings().consumer())) {
       copy(consumer, sink);
     } catch (KafkaException e) {
       throw failure("read", e);
     }
   }
 
-  private static void copy(KafkaConsumer<String, byte[]> consumer, Sink sink) throws IOException {
+  private void copy(Consumer<String, byte[]> consumer, Sink sink) throws IOException {
     consumer.assign(List.of(JOURNAL));
     consumer.seek(JOURNAL, 0);
     // Compaction may remove a record one minute after a newer record with the same key was written.
     // If reading takes that long, the newer record may lie beyond the end offset. So keep reading
     // to the new end offset until one pass is fast enough.
-    long askedAt = System.nanoTime();
+    long askedAt = runtime.nanoTime();
     copyUntil(end(consumer), consumer, sink);
-    while (System.nanoTime() - askedAt > FRESH_NANOS) {
-      askedAt = System.nanoTime();
+    while (runtime.nanoTime() - askedAt > FRESH_NANOS) {
+      askedAt = runtime.nanoTime();
       copyUntil(end(consumer), consumer, sink);
     }
   }
 
   /** Returns the journal's committed end offset, which never falls inside a transaction. */
-  private static long end(KafkaConsumer<String, byte[]> consumer) {
+  private static long end(Consumer<String, byte[]> consumer) {
     return consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
   }
 
-  private static void copyUntil(long end, KafkaConsumer<String, byte[]> consumer, Sink sink)
+  private void copyUntil(long end, Consumer<String, byte[]> consumer, Sink sink)
       throws IOException {
     StalledFetchDetector fetches = new StalledFetchDetector();
-    long movedAt = System.nanoTime();
+    long movedAt = runtime.nanoTime();
     long position = consumer.position(JOURNAL);
     while (position < end) {
       for (ConsumerRecord<String, byte[]> record : fetches.poll(consumer, POLL)) {
@@ -239,9 +231,9 @@ public record JournalTopicClient(KafkaSettings settings) {
         }
       }
       if (consumer.position(JOURNAL) > position) {
-        movedAt = System.nanoTime();
+        movedAt = runtime.nanoTime();
         position = consumer.position(JOURNAL);
-      } else if (System.nanoTime() - movedAt > TIMEOUT_NANOS) {
+      } else if (runtime.nanoTime() - movedAt > TIMEOUT_NANOS) {
         throw new IOException("cannot read the journal: Kafka does not answer");
       }
     }

@@ -17,7 +17,7 @@ import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.authority.CertificateAuthority;
@@ -71,7 +71,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private final InstantSource clock;
   private final AgentCertificates agents = new AgentCertificates();
   private final Map<Holder, Supplier<X509Certificate>> ownCertificates = new ConcurrentHashMap<>();
-  private final Worker timer = SystemRuntime.INSTANCE.worker("certificates");
+  private final Worker timer;
   private final SiteTokenBucket renewals = SiteTokenBucket.ofChanges();
   private final SiteTokenBucket faults = SiteTokenBucket.ofFaults();
   private final CertificateExpiryLog warnings = new CertificateExpiryLog();
@@ -83,11 +83,12 @@ public final class ClusterCertificates implements AutoCloseable {
       Optional<CertificateAuthoritySettings> authority,
       String kafka,
       ClusterStateReplica view,
-      InstantSource clock) {
+      RoleRuntime runtime) {
     this.authority = authority;
     this.kafka = kafka;
     this.view = view;
-    this.clock = clock;
+    this.clock = runtime;
+    this.timer = runtime.worker("certificates");
   }
 
   public Optional<CertificateAuthoritySettings> authority() {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.engine;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,26 +20,32 @@ final class CommandDeadline {
   private static final String HEADER = "sealift-deadline";
   private static final Duration FRESH = Duration.ofSeconds(10);
 
-  private record BrokerTime(long millis, long atNanos) {
-    Duration age() {
-      return Duration.ofNanos(System.nanoTime() - atNanos);
-    }
-  }
+  private record BrokerTime(long millis, long atNanos) {}
+
+  private final Time clock;
 
   private volatile @Nullable BrokerTime told;
+
+  CommandDeadline(Time clock) {
+    this.clock = clock;
+  }
+
+  private Duration age(BrokerTime time) {
+    return Duration.ofNanos(clock.nanoTime() - time.atNanos());
+  }
 
   /**
    * Updates the estimate of the broker's clock from the timestamp of a record that was just
    * written.
    */
   void updateBrokerTime(RecordMetadata at) {
-    told = new BrokerTime(at.timestamp(), System.nanoTime());
+    told = new BrokerTime(at.timestamp(), clock.nanoTime());
   }
 
   /** Whether the estimate of the broker's clock is recent enough for {@link #put}. */
   boolean isKnown() {
     @Nullable BrokerTime last = told;
-    return last != null && last.age().compareTo(FRESH) < 0;
+    return last != null && age(last).compareTo(FRESH) < 0;
   }
 
   /** Adds a header that sets the command's deadline to {@code time} from now. */
@@ -47,7 +54,7 @@ final class CommandDeadline {
     if (last == null) {
       throw new IllegalStateException("the broker's time is not known");
     }
-    long deadline = last.millis() + last.age().plus(time).toMillis();
+    long deadline = last.millis() + age(last).plus(time).toMillis();
     headers.add(HEADER, Long.toString(deadline).getBytes(US_ASCII));
   }
 

@@ -7,11 +7,11 @@ import io.sealift.coordinator.state.Region;
 import io.sealift.model.EngineGeneration;
 import io.sealift.net.kafka.ConsumerClockStepGuard;
 import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.StalledFetchDetector;
 import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RoleRuntime;
+import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.MetricNames;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -20,13 +20,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
@@ -53,13 +52,13 @@ public final class DecisionEngine implements AutoCloseable {
   private static final Duration FAREWELL = Duration.ofSeconds(2);
   private static final long CALM_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final KafkaSettings settings;
+  private final KafkaClients kafka;
   private final Member member;
   private final Supplier<EngineDecider> deciders;
   private final List<Region> knownRegions;
   private final CopyRequestAuthenticator authenticator;
   private final OutboxMessageFactory effects;
-  private final Clock clock;
+  private final RoleRuntime runtime;
   private final EngineMetrics metrics;
   private final StalledFetchDetector fetches = new StalledFetchDetector();
   private final JournalFollower followed;
@@ -67,27 +66,28 @@ public final class DecisionEngine implements AutoCloseable {
   private final KafkaHealth health;
   private final CoordinatorAuditLogger audits;
   private final Queue<String> recreated = new ConcurrentLinkedQueue<>();
-  private final Thread thread;
+  private final Worker thread;
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private final CountDownLatch closing = new CountDownLatch(1);
-  private volatile @Nullable KafkaConsumer<String, byte[]> polling;
+  private volatile @Nullable Consumer<String, byte[]> polling;
   private volatile boolean owner;
   private volatile long turnedAtNanos;
   private volatile @Nullable String failure;
 
   private DecisionEngine(
-      KafkaSettings settings,
+      KafkaClients kafka,
       Member member,
       Supplier<EngineDecider> deciders,
       CopyRequestAuthenticator authenticator,
       OutboxMessageFactory effects,
       EngineEnvironment environment) {
-    this.settings = settings;
+    this.kafka = kafka;
     this.member = member;
     this.deciders = deciders;
     this.knownRegions = deciders.get().policy().knownRegions();
     this.authenticator = authenticator;
     this.effects = effects;
-    this.clock = environment.clock();
+    this.runtime = environment.runtime();
     this.followed = environment.journal();
     this.mark = environment.mark();
     this.health = environment.health();
@@ -95,8 +95,7 @@ public final class DecisionEngine implements AutoCloseable {
     MeterRegistry meters = environment.meters();
     this.metrics = new EngineMetrics(meters);
     meters.gauge(MetricNames.ENGINE_OWNER, this, engine -> engine.owner ? 1 : 0);
-    this.thread = new Thread(this::run, "job-engine");
-    thread.setUncaughtExceptionHandler((ignored, defect) -> fail("internal error: " + defect));
+    this.thread = runtime.worker("job-engine");
   }
 
   /**
@@ -107,30 +106,17 @@ public final class DecisionEngine implements AutoCloseable {
    */
   public record Member(String coordinatorId, Duration sessionTimeout) {}
 
-  /**
-   * The objects that the engine shares with the rest of its process.
-   *
-   * @param journal must keep running until the engine is closed
-   */
-  public record EngineEnvironment(
-      Clock clock,
-      MeterRegistry meters,
-      JournalFollower journal,
-      JournalHighWaterMark mark,
-      KafkaHealth health,
-      CoordinatorAuditLogger audits) {}
-
   /** Starts the engine on standby. It becomes the owner when Kafka assigns the inputs to it. */
   public static DecisionEngine start(
-      KafkaSettings settings,
+      KafkaClients kafka,
       Member member,
       Supplier<EngineDecider> deciders,
       CopyRequestAuthenticator authenticator,
       OutboxMessageFactory effects,
       EngineEnvironment environment) {
     DecisionEngine engine =
-        new DecisionEngine(settings, member, deciders, authenticator, effects, environment);
-    engine.thread.start();
+        new DecisionEngine(kafka, member, deciders, authenticator, effects, environment);
+    engine.thread.once(engine::runUntilStopped);
     return engine;
   }
 
@@ -149,7 +135,7 @@ public final class DecisionEngine implements AutoCloseable {
 
   /** Returns a message if this coordinator owns the engine and a single step has taken too long. */
   public Optional<String> stallReason() {
-    long seconds = Duration.ofNanos(System.nanoTime() - turnedAtNanos).toSeconds();
+    long seconds = Duration.ofNanos(runtime.nanoTime() - turnedAtNanos).toSeconds();
     return owner && seconds > KafkaCommandSender.TIMEOUT.toSeconds()
         ? Optional.of("the engine has decided nothing for %d s".formatted(seconds))
         : Optional.empty();
@@ -174,8 +160,8 @@ public final class DecisionEngine implements AutoCloseable {
   @SuppressWarnings("checkstyle:IllegalCatch") // The engine restarts after any exception.
   private void run() {
     while (!isClosing() && failure == null) {
-      try (KafkaConsumer<String, byte[]> consumer =
-              new KafkaConsumer<>(topics().consumer(settings, member));
+      try (Consumer<String, byte[]> consumer =
+              kafka.consumer(topics().consumer(kafka.settings(), member));
           ConsumerClockStepGuard waits = new ConsumerClockStepGuard(consumer::wakeup)) {
         polling = consumer;
         new ConsumerSession(consumer, waits).run();
@@ -194,6 +180,18 @@ public final class DecisionEngine implements AutoCloseable {
         owner = false;
         polling = null;
       }
+    }
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // The worker logs the error.
+  private void runUntilStopped() {
+    try {
+      run();
+    } catch (RuntimeException | Error defect) {
+      failure = "internal error: " + defect;
+      throw defect;
+    } finally {
+      stopped.countDown();
     }
   }
 
@@ -225,7 +223,7 @@ public final class DecisionEngine implements AutoCloseable {
 
   private void pause() {
     try {
-      if (closing.await(Backoff.ENGINE.longest().toMillis(), TimeUnit.MILLISECONDS)) {
+      if (runtime.await(closing::await, Backoff.ENGINE.longest())) {
         LOGGER.atDebug().log("engine stops");
       }
     } catch (InterruptedException e) {
@@ -236,12 +234,14 @@ public final class DecisionEngine implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
-    @Nullable KafkaConsumer<String, byte[]> consumer = polling;
+    @Nullable Consumer<String, byte[]> consumer = polling;
     if (consumer != null) {
       consumer.wakeup();
     }
     try {
-      thread.join();
+      // Kafka's own timeouts end the engine's last step long before this limit.
+      boolean unused = runtime.await(stopped::await, Duration.ofHours(1));
+      thread.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -252,7 +252,7 @@ public final class DecisionEngine implements AutoCloseable {
    * Confined to the engine's thread.
    */
   private final class ConsumerSession implements ConsumerRebalanceListener {
-    private final KafkaConsumer<String, byte[]> consumer;
+    private final Consumer<String, byte[]> consumer;
     private final ConsumerClockStepGuard waits;
     private @Nullable EngineOwnerSession ownership;
     private boolean assigned;
@@ -260,9 +260,9 @@ public final class DecisionEngine implements AutoCloseable {
     // Whether a backlog of old records may be waiting, as after a pause of this process.
     private boolean behind;
     private long claimedAtNanos;
-    private long polledAtNanos = System.nanoTime();
+    private long polledAtNanos = runtime.nanoTime();
 
-    ConsumerSession(KafkaConsumer<String, byte[]> consumer, ConsumerClockStepGuard waits) {
+    ConsumerSession(Consumer<String, byte[]> consumer, ConsumerClockStepGuard waits) {
       this.consumer = consumer;
       this.waits = waits;
     }
@@ -270,11 +270,11 @@ public final class DecisionEngine implements AutoCloseable {
     void run() throws JournalAccessLostException {
       try {
         while (!isClosing() && followsRegions()) {
-          turnedAtNanos = System.nanoTime();
+          turnedAtNanos = runtime.nanoTime();
           beginAnew();
-          behind |= System.nanoTime() - polledAtNanos > PAUSE_NANOS;
+          behind |= runtime.nanoTime() - polledAtNanos > PAUSE_NANOS;
           ConsumerRecords<String, byte[]> records = waits.poll(() -> fetches.poll(consumer, POLL));
-          polledAtNanos = System.nanoTime();
+          polledAtNanos = runtime.nanoTime();
           @Nullable EngineOwnerSession held = ownership;
           if (assigned && held == null) {
             claim();
@@ -286,7 +286,7 @@ public final class DecisionEngine implements AutoCloseable {
             boolean decided = held.step(records, !health.isUnreachable());
             // Clear the health problem only once the engine has made a decision or run for a while.
             // A successful claim is not enough, because claims also succeed in a crash loop.
-            if (decided || System.nanoTime() - claimedAtNanos > CALM_NANOS) {
+            if (decided || runtime.nanoTime() - claimedAtNanos > CALM_NANOS) {
               health.resolved(PART);
             }
           }
@@ -302,7 +302,7 @@ public final class DecisionEngine implements AutoCloseable {
 
     private void claim() throws JournalAccessLostException {
       EngineDecider decider = deciders.get();
-      KafkaJournal journal = new KafkaJournal(settings, followed, mark, clock);
+      KafkaJournal journal = new KafkaJournal(kafka, followed, mark, runtime);
       EngineOwnerSession held =
           new EngineOwnerSession(
               journal,
@@ -310,16 +310,17 @@ public final class DecisionEngine implements AutoCloseable {
               new InputRecordProcessor(decider, authenticator, audits, journal::time, metrics),
               effects,
               metrics,
-              clock);
+              runtime);
       ownership = held;
       EngineGeneration generation = held.claim(member.coordinatorId());
       // Read the offsets after claiming the engine: until then, the old owner can still commit.
       held.readFrom(
-          new InputOffsets(settings).settle(consumer), consumer.endOffsets(consumer.assignment()));
+          new InputOffsets(kafka.settings()).settle(consumer),
+          consumer.endOffsets(consumer.assignment()));
       consumer.resume(consumer.assignment());
       behind = false;
       owner = true;
-      claimedAtNanos = System.nanoTime();
+      claimedAtNanos = runtime.nanoTime();
       LOGGER
           .atInfo()
           .addKeyValue("coordinatorId", member.coordinatorId())

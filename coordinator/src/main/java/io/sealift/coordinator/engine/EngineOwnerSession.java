@@ -13,7 +13,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.EngineGeneration;
 import io.sealift.net.kafka.Topics;
-import java.time.Clock;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -52,14 +52,14 @@ final class EngineOwnerSession implements AutoCloseable {
   private final InputRecordProcessor inputs;
   private final OutboxMessageFactory effects;
   private final EngineMetrics metrics;
-  private final Clock clock;
+  private final Time clock;
   private final Map<TopicPartition, OffsetAndMetadata> decided = new HashMap<>();
   private final Map<String, Long> resting = new HashMap<>();
   private final Queue<CopyJobId> undirected = new ArrayDeque<>();
   private @Nullable ClaimResult claimed;
   private @Nullable EngineClock time;
   private long advancedAtNanos;
-  private long offsetsAtNanos = System.nanoTime();
+  private long offsetsAtNanos;
 
   EngineOwnerSession(
       Journal journal,
@@ -67,14 +67,15 @@ final class EngineOwnerSession implements AutoCloseable {
       InputRecordProcessor inputs,
       OutboxMessageFactory effects,
       EngineMetrics metrics,
-      Clock clock) {
+      Time clock) {
     this.journal = journal;
     this.decider = decider;
     this.inputs = inputs;
     this.effects = effects;
     this.metrics = metrics;
     this.clock = clock;
-    this.advancedAtNanos = System.nanoTime() - ADVANCE_INTERVAL.toNanos();
+    this.offsetsAtNanos = clock.nanoTime();
+    this.advancedAtNanos = clock.nanoTime() - ADVANCE_INTERVAL.toNanos();
   }
 
   /** Takes over the journal. The next steps send the current directives to all agents. */
@@ -83,7 +84,7 @@ final class EngineOwnerSession implements AutoCloseable {
     claimed = taken;
     taken.lock().lock();
     try {
-      time = EngineClock.after(taken.state(), clock.instant(), System.nanoTime());
+      time = EngineClock.after(taken.state(), clock.instant(), clock.nanoTime());
       direct(
           false,
           changes -> {
@@ -113,7 +114,7 @@ final class EngineOwnerSession implements AutoCloseable {
     ClaimResult held = Objects.requireNonNull(claimed);
     held.lock().lock();
     try {
-      Instant now = Objects.requireNonNull(time).at(System.nanoTime(), hears);
+      Instant now = Objects.requireNonNull(time).at(clock.nanoTime(), hears);
       BatchChanges changes = new BatchChanges(held.state(), now);
       try {
         return work.on(changes);
@@ -185,7 +186,7 @@ final class EngineOwnerSession implements AutoCloseable {
    */
   boolean step(ConsumerRecords<String, byte[]> records, boolean hears)
       throws JournalAccessLostException {
-    long start = System.nanoTime();
+    long start = clock.nanoTime();
     boolean due = start - advancedAtNanos > ADVANCE_INTERVAL.toNanos();
     if (records.isEmpty() && !due) {
       return false;
@@ -252,7 +253,7 @@ final class EngineOwnerSession implements AutoCloseable {
   }
 
   private List<Decision> due(BatchChanges changes, Instant now) {
-    resting.values().removeIf(since -> System.nanoTime() - since > REST.toNanos());
+    resting.values().removeIf(since -> clock.nanoTime() - since > REST.toNanos());
     return decider.due(changes, now, resting::containsKey);
   }
 
@@ -309,7 +310,7 @@ final class EngineOwnerSession implements AutoCloseable {
   private void setAside(Decision decision, BatchChanges changes, String reason, Throwable cause) {
     tell(decision, cause, "cannot be decided, set aside");
     metrics.setAside();
-    resting.put(decision.subject(), System.nanoTime());
+    resting.put(decision.subject(), clock.nanoTime());
     BatchChanges.Savepoint before = changes.savepoint();
     try {
       decision
@@ -328,7 +329,7 @@ final class EngineOwnerSession implements AutoCloseable {
   private boolean append(Batch batch) throws AppendRefusedException, JournalAccessLostException {
     BatchChanges changes = batch.changes();
     boolean offsetsDue =
-        !decided.isEmpty() && System.nanoTime() - offsetsAtNanos > OFFSET_INTERVAL.toNanos();
+        !decided.isEmpty() && clock.nanoTime() - offsetsAtNanos > OFFSET_INTERVAL.toNanos();
     if (changes.isEmpty() && inputs.deadLetters().isEmpty() && !offsetsDue) {
       return false;
     }
@@ -339,10 +340,10 @@ final class EngineOwnerSession implements AutoCloseable {
     journal.append(changes.records(), outbox(batch));
     try {
       decided.clear();
-      offsetsAtNanos = System.nanoTime();
+      offsetsAtNanos = clock.nanoTime();
       inputs.appended();
       JobEventLogger.write(changes);
-      metrics.decided(changes, Duration.ofNanos(System.nanoTime() - batch.start()));
+      metrics.decided(changes, Duration.ofNanos(clock.nanoTime() - batch.start()));
     } finally {
       changes.appended(); // Stored changes must never be undone.
     }

@@ -3,8 +3,8 @@ package io.sealift.coordinator.engine;
 import io.sealift.net.kafka.AgeAwareRecordHandler;
 import io.sealift.protocol.message.DirectiveMessage.RightWithdrawn;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,13 +26,15 @@ final class ExpiredDirectiveFinder extends AgeAwareRecordHandler {
   private static final Duration TICKETS_EXPIRED_AFTER = Duration.ofHours(1);
 
   private final String ownKey;
+  private final Time clock;
   private final Map<String, Long> keysHeardAt = new HashMap<>();
   private final Map<String, Long> withdrawnAtNanos = new HashMap<>();
   private long ownAnnouncements;
   private boolean hasNews;
 
-  ExpiredDirectiveFinder(String ownKey, InstantSource clock) {
+  ExpiredDirectiveFinder(String ownKey, Time clock) {
     super(clock);
+    this.clock = clock;
     this.ownKey = ownKey;
   }
 
@@ -48,7 +50,7 @@ final class ExpiredDirectiveFinder extends AgeAwareRecordHandler {
     } else if (key.startsWith(TicketKey.KIND)) {
       keysHeardAt.put(key, ownAnnouncements);
     } else if (key.startsWith(RightWithdrawn.KIND)) {
-      withdrawnAtNanos.put(key, System.nanoTime() - ageOf(record).toNanos());
+      withdrawnAtNanos.put(key, clock.nanoTime() - ageOf(record).toNanos());
     }
   }
 
@@ -60,7 +62,7 @@ final class ExpiredDirectiveFinder extends AgeAwareRecordHandler {
   }
 
   synchronized List<String> find() {
-    long expired = System.nanoTime() - TICKETS_EXPIRED_AFTER.toNanos();
+    long expired = clock.nanoTime() - TICKETS_EXPIRED_AFTER.toNanos();
     List<String> found = new ArrayList<>();
     keysHeardAt.forEach(
         (key, heardAt) -> {

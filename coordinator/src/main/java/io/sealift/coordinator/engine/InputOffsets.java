@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -41,7 +41,7 @@ record InputOffsets(KafkaSettings settings) {
    * @return normally an empty map. If Kafka did not return the committed offsets in time, the
    *     earlier offsets used instead, which the next batch must commit
    */
-  Map<TopicPartition, OffsetAndMetadata> settle(KafkaConsumer<String, byte[]> consumer) {
+  Map<TopicPartition, OffsetAndMetadata> settle(Consumer<String, byte[]> consumer) {
     try {
       seek(consumer, consumer.committed(consumer.assignment(), TIMEOUT));
       return Map.of();
@@ -60,7 +60,7 @@ record InputOffsets(KafkaSettings settings) {
   }
 
   private static void seek(
-      KafkaConsumer<String, byte[]> consumer, Map<TopicPartition, OffsetAndMetadata> committed) {
+      Consumer<String, byte[]> consumer, Map<TopicPartition, OffsetAndMetadata> committed) {
     for (TopicPartition input : consumer.assignment()) {
       @Nullable OffsetAndMetadata at = committed.get(input);
       if (at == null) {

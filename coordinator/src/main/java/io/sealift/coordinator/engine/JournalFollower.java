@@ -9,6 +9,7 @@ import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,10 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,7 +52,7 @@ public final class JournalFollower implements RecordHandler {
 
   // The lock is fair, because a busy engine would otherwise starve the other threads.
   private final ReentrantLock lock = new ReentrantLock(true);
-  private final Condition progress = lock.newCondition();
+  private final BlockingQueue<Boolean> progress = new ArrayBlockingQueue<>(1);
   private final ClusterState state = new ClusterState();
   private @Nullable String failure;
 
@@ -79,10 +80,7 @@ public final class JournalFollower implements RecordHandler {
   /** The offset after the last record that was read. */
   private long next;
 
-  /**
-   * The entity keys not yet seen in the current replay of the journal, or null if no replay is
-   * running.
-   */
+  /** The entity keys that a running replay of the journal has not seen yet; otherwise null. */
   private volatile @Nullable Set<String> unconfirmed;
 
   /**
@@ -188,7 +186,7 @@ public final class JournalFollower implements RecordHandler {
       view.incomplete(hidden.values().stream().findAny());
       unconfirmed = null;
       view.outdated(false);
-      progress.signalAll();
+      progress.offer(true);
     } finally {
       lock.unlock();
     }
@@ -199,7 +197,7 @@ public final class JournalFollower implements RecordHandler {
     lock.lock();
     try {
       failure = String.valueOf(reason.getMessage());
-      progress.signalAll();
+      progress.offer(true);
     } finally {
       lock.unlock();
     }
@@ -270,7 +268,7 @@ public final class JournalFollower implements RecordHandler {
           state.apply(change.key(), change.value());
         }
         end = record.offset() + 1;
-        progress.signalAll();
+        progress.offer(true);
       }
     } catch (MessageFormatException e) {
       // Skipping the record would show a state that differs from the journal.
@@ -328,19 +326,23 @@ public final class JournalFollower implements RecordHandler {
    * @throws UnusableJournalException if the reader has stopped
    * @throws TimeoutException if the reader makes no progress for 30 s
    */
-  void await(long offset) throws UnusableJournalException {
+  void await(long offset, Time time) throws UnusableJournalException {
     while (end <= offset || unconfirmed != null) {
       if (failure != null) {
         throw new UnusableJournalException(failure);
       }
+
+      lock.unlock();
       try {
-        if (!progress.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        if (!time.await((wait, unit) -> progress.poll(wait, unit) != null, TIMEOUT)) {
           throw new TimeoutException(
               "the journal cannot be read from offset %d to %d".formatted(end, offset));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new KafkaException("interrupted", e);
+      } finally {
+        lock.lock();
       }
     }
   }

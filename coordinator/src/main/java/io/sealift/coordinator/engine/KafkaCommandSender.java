@@ -7,26 +7,23 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.ClockStepSafeKafkaClient;
-import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicWriter;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.runtime.schedule.RoleRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
@@ -48,33 +45,37 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
 
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
   private final Map<String, CompletableFuture<CommandOutcome>> waiting = new ConcurrentHashMap<>();
-  private final CommandDeadline deadline = new CommandDeadline();
-  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final CommandDeadline deadline;
+  private final TopicWriter producer;
   // The producer blocks while it has no metadata, so it must not run on an event loop.
-  private final ExecutorService sending =
-      Executors.newSingleThreadExecutor(task -> new Thread(task, "command-sender"));
+  private final Worker sending;
+  private final RoleRuntime runtime;
   private final IdSource ids;
 
-  public KafkaCommandSender(KafkaSettings settings, IdSource ids) {
-    Map<String, Object> properties = settings.producer();
+  public KafkaCommandSender(TopicClients topics, RoleRuntime runtime) {
+    Map<String, Object> properties = new HashMap<>();
     int deliveryMillis = (int) TIMEOUT.minus(HANDOVER).toMillis();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, HANDOVER.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
-    this.producer = ClockStepSafeKafkaClient.producer(properties);
-    this.ids = ids;
+    this.producer = topics.writer(properties);
+    producer.connect();
+    this.runtime = runtime;
+    this.ids = runtime.ids();
+    this.deadline = new CommandDeadline(runtime);
+    this.sending = runtime.worker("command-sender");
   }
 
   @Override
   public CompletableFuture<CommandOutcome> send(
       AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
     CommandMessage message = new CommandMessage(ids.next(), account, command, accessKeyId);
-    long since = System.nanoTime();
+    long since = runtime.nanoTime();
     CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
     waiting.put(message.commandId(), outcome);
-    sending.execute(() -> publish(message, trace, outcome, since));
-    return outcome
-        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+    sending.once(() -> publish(message, trace, outcome, since));
+    return runtime
+        .orTimeout(outcome, TIMEOUT)
         .exceptionallyCompose(
             problem ->
                 CompletableFuture.failedFuture(
@@ -92,17 +93,16 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
       TraceParent trace,
       CompletableFuture<CommandOutcome> outcome,
       long since) {
-    ProducerRecord<String, byte @Nullable []> record =
+    ProducerRecord<String, byte[]> record =
         new ProducerRecord<>(Topics.COMMANDS, message.commandId(), codec.encode(message));
     TraceHeader.put(record.headers(), trace);
     try {
       askForTime(since);
       deadline.put(record.headers(), DEADLINE.minus(waited(since)));
-      Future<RecordMetadata> unused =
+      var unused =
           producer
-              .get()
-              .send(
-                  record,
+              .send(record)
+              .whenComplete(
                   (metadata, problem) -> {
                     if (problem == null) {
                       deadline.updateBrokerTime(metadata);
@@ -132,17 +132,16 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     if (deadline.isKnown()) {
       return;
     }
-    ProducerRecord<String, byte @Nullable []> empty = new ProducerRecord<>(Topics.COMMANDS, null);
+    ProducerRecord<String, byte[]> empty = new ProducerRecord<>(Topics.COMMANDS, null);
     try {
-      deadline.updateBrokerTime(
-          producer.get().send(empty).get(left.toMillis(), TimeUnit.MILLISECONDS));
+      deadline.updateBrokerTime(runtime.get(producer.send(empty), left));
     } catch (ExecutionException | TimeoutException e) {
       throw new KafkaException("cannot read the broker's time", e);
     }
   }
 
-  private static Duration waited(long since) {
-    return Duration.ofNanos(System.nanoTime() - since);
+  private Duration waited(long since) {
+    return Duration.ofNanos(runtime.nanoTime() - since);
   }
 
   /**
@@ -160,7 +159,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
 
   @Override
   public void close() {
-    sending.shutdown();
     producer.close(Duration.ofSeconds(1));
+    sending.close();
   }
 }

@@ -6,16 +6,15 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.RecordHandler;
-import io.sealift.net.kafka.StandaloneConsumer;
-import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicSubscription;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.server.FairShareLimiter;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -59,8 +59,9 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
 
   private final JsonMessageCodec<ArchivedJobOrOperation> codec =
       JsonMessageCodec.lenient(ArchivedJobOrOperation.class);
-  private final KafkaSettings settings;
-  private final TopicReader reader;
+  private final KafkaClients kafka;
+  private final Time clock;
+  private final TopicSubscription reader;
   private final FairShareLimiter<AccountId> readers = new FairShareLimiter<>(READERS);
 
   /**
@@ -69,10 +70,10 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
    */
   private final Map<String, ArchiveOffsetIndex> places = new HashMap<>();
 
-  public KafkaJobArchive(KafkaSettings settings, KafkaHealth health) {
-    this.settings = settings;
-    this.reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.ARCHIVE), health, new OffsetIndexer());
+  public KafkaJobArchive(KafkaClients kafka, TopicClients topics, Time clock) {
+    this.kafka = kafka;
+    this.clock = clock;
+    this.reader = topics.read(Topics.ARCHIVE, new OffsetIndexer());
   }
 
   private final class OffsetIndexer implements RecordHandler {
@@ -160,9 +161,9 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     if (!readers.tryAcquire(account)) {
       throw unavailable();
     }
-    Map<String, Object> properties = settings.consumer();
+    Map<String, Object> properties = kafka.settings().consumer();
     properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
-    try (StandaloneConsumer consumer = new StandaloneConsumer(properties)) {
+    try (var consumer = kafka.consumer(properties)) {
       consumer.assign(List.of(PARTITION));
       Map<Long, ArchivedJobOrOperation> found = read(consumer, new TreeSet<>(offsets));
       return offsets.stream().flatMap(offset -> Stream.ofNullable(found.get(offset))).toList();
@@ -176,13 +177,13 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
 
   /** Returns the records at these offsets, without those that Kafka has deleted. */
   private Map<Long, ArchivedJobOrOperation> read(
-      StandaloneConsumer consumer, NavigableSet<Long> wanted) {
+      Consumer<String, byte[]> consumer, NavigableSet<Long> wanted) {
     Map<Long, ArchivedJobOrOperation> found = new HashMap<>();
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long deadline = clock.nanoTime() + TIMEOUT.toNanos();
     while (!wanted.isEmpty()) {
       consumer.seek(PARTITION, wanted.first());
       List<ConsumerRecord<String, byte[]>> records = consumer.poll(TIMEOUT).records(PARTITION);
-      if (records.isEmpty() || System.nanoTime() - deadline > 0) {
+      if (records.isEmpty() || clock.nanoTime() - deadline > 0) {
         throw unavailable();
       }
       for (ConsumerRecord<String, byte[]> record : records) {

@@ -5,10 +5,8 @@ import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.EngineGeneration;
-import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.Topics;
-import java.time.Clock;
+import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.InvalidRecordException;
@@ -59,12 +57,12 @@ public final class KafkaJournal implements Journal {
   private static final ConsumerGroupMetadata INPUTS =
       new ConsumerGroupMetadata(Topics.ENGINE_GROUP);
 
-  private final KafkaSettings settings;
+  private final KafkaClients kafka;
   private final JournalFollower journal;
   private final JournalHighWaterMark mark;
-  private final Clock clock;
-  private final KafkaProducer<String, byte[]> producer;
-  private final KafkaProducer<String, byte[]> tasks;
+  private final Time clock;
+  private final Producer<String, byte[]> producer;
+  private final Producer<String, byte[]> tasks;
   private EngineGeneration generation = EngineGeneration.NONE;
 
   // Kafka's producer thread writes these fields before a commit returns.
@@ -79,14 +77,14 @@ public final class KafkaJournal implements Journal {
    * @param journal the journal's follower, which must keep running until this object is closed
    */
   public KafkaJournal(
-      KafkaSettings settings, JournalFollower journal, JournalHighWaterMark mark, Clock clock) {
-    this.settings = settings;
+      KafkaClients kafka, JournalFollower journal, JournalHighWaterMark mark, Time clock) {
+    this.kafka = kafka;
     this.journal = journal;
     this.mark = mark;
     this.clock = clock;
     this.producer =
-        new KafkaProducer<>(settings.transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID));
-    this.tasks = new KafkaProducer<>(settings.spreadingProducer());
+        kafka.producer(kafka.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID));
+    this.tasks = kafka.producer(kafka.settings().spreadingProducer());
   }
 
   @Override
@@ -105,7 +103,7 @@ public final class KafkaJournal implements Journal {
       throws AppendRefusedException, JournalAccessLostException {
     journal.lock().lock();
     try {
-      journal.await(lastAppended);
+      journal.await(lastAppended, clock);
       ClusterState state = journal.state();
       Optional<String> problem = mark.problem(journal.generation());
       if (problem.isPresent()) {
@@ -129,7 +127,7 @@ public final class KafkaJournal implements Journal {
   }
 
   private void requireStart() throws UnusableJournalException {
-    try (StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
+    try (var consumer = kafka.consumer(kafka.settings().consumer())) {
       long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
       if (first > 0) {
         // Compaction alone never moves a topic's start, so records were deleted.
@@ -213,7 +211,7 @@ public final class KafkaJournal implements Journal {
    * after {@link #claim}.
    */
   Instant time() {
-    return Instant.ofEpochMilli(datedMillis).plusNanos(System.nanoTime() - datedAtNanos);
+    return Instant.ofEpochMilli(datedMillis).plusNanos(clock.nanoTime() - datedAtNanos);
   }
 
   private List<ProducerRecord<String, byte[]>> journaled(Map<String, Optional<Entity>> records)
@@ -232,7 +230,7 @@ public final class KafkaJournal implements Journal {
 
   private void commit(List<ProducerRecord<String, byte[]>> messages, Outbox outbox) {
     firstAppended = Long.MAX_VALUE;
-    long begin = System.nanoTime();
+    long begin = clock.nanoTime();
     producer.beginTransaction();
     for (ProducerRecord<String, byte[]> message : messages) {
       // The future can be ignored, because a failed send also fails the commit.

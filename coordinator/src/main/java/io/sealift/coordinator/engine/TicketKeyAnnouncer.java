@@ -5,38 +5,34 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.rules.PeerPlan;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.ClockStepSafeKafkaClient;
-import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicSubscription;
+import io.sealift.net.kafka.TopicWriter;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,32 +58,33 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final TopicWriter producer;
   private final Supplier<TicketKey> ticketKey;
   private final ExpiredDirectiveFinder leftovers;
   private final AgentAddressPublisher addresses = new AgentAddressPublisher(this::send);
-  private final List<TopicReader> readers;
-  private final Worker repeating = SystemRuntime.INSTANCE.worker("ticket-key-announcer");
+  private final List<TopicSubscription> readers;
+  private final Worker repeating;
+  private final RoleRuntime runtime;
 
   private long intervals;
   private volatile Consumer<String> onRecreated = topic -> {};
   private volatile BooleanSupplier replaced = () -> false;
 
   private TicketKeyAnnouncer(
-      KafkaSettings settings, Supplier<TicketKey> ticketKey, KafkaHealth health, Clock clock) {
-    Map<String, Object> properties = settings.producer();
+      TopicClients topics, Supplier<TicketKey> ticketKey, RoleRuntime runtime) {
+    Map<String, Object> properties = new HashMap<>();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) TIMEOUT_MILLIS);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
-    this.producer = ClockStepSafeKafkaClient.producer(properties);
+    this.producer = topics.writer(properties);
+    producer.connect();
     this.ticketKey = ticketKey;
-    this.leftovers = new ExpiredDirectiveFinder(ticketKey.get().key(), clock);
+    this.runtime = runtime;
+    this.repeating = runtime.worker("ticket-key-announcer");
+    this.leftovers = new ExpiredDirectiveFinder(ticketKey.get().key(), runtime);
     this.readers =
         Stream.of(leftovers, addresses)
-            .map(
-                handler ->
-                    TopicReader.fromBeginning(
-                        settings, List.of(Topics.DIRECTIVES), health, handler))
+            .map(handler -> topics.read(Topics.DIRECTIVES, handler))
             .toList();
   }
 
@@ -99,21 +96,20 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
    * @throws IOException if Kafka did not accept the announcement within 30 s
    */
   public static TicketKeyAnnouncer start(
-      KafkaSettings settings,
+      TopicClients topics,
       TicketSigner signer,
       ClusterStateReplica view,
-      KafkaHealth health,
-      Clock clock,
+      RoleRuntime runtime,
       Duration interval)
       throws IOException, InterruptedException {
     Supplier<TicketKey> key =
         () -> {
-          Instant now = clock.instant();
+          Instant now = runtime.instant();
           return signer
               .announcement()
               .with(now, view.read(all -> ClockReading.confirmed(all, now)));
         };
-    TicketKeyAnnouncer announcer = new TicketKeyAnnouncer(settings, key, health, clock);
+    TicketKeyAnnouncer announcer = new TicketKeyAnnouncer(topics, key, runtime);
     boolean announced = false;
     try {
       announcer.publish(key.get());
@@ -145,20 +141,20 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private void sendAll(List<String> keys, byte @Nullable [] value)
       throws IOException, InterruptedException {
     try {
-      List<Future<?>> sent = new ArrayList<>();
+      List<CompletableFuture<?>> sent = new ArrayList<>();
       for (String key : keys) {
-        ProducerRecord<String, byte @Nullable []> record =
-            new ProducerRecord<>(Topics.DIRECTIVES, key, value);
-        Future<?> result = producer.get().send(record);
+
+        CompletableFuture<?> result =
+            producer.send(new ProducerRecord<>(Topics.DIRECTIVES, key, value));
         if (result.isDone()) {
           result.get(); // Without a broker, each further record would block again.
         }
         sent.add(result);
       }
-      for (Future<?> result : sent) {
-        result.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      for (CompletableFuture<?> result : sent) {
+        runtime.get(result, Duration.ofMillis(TIMEOUT_MILLIS));
       }
-    } catch (ExecutionException | KafkaException e) {
+    } catch (ExecutionException e) {
       throw new IOException("cannot publish a directive on " + Topics.DIRECTIVES, e);
     } catch (TimeoutException e) {
       throw new IOException(
@@ -188,22 +184,21 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   /**
    * Starts publishing the agents' addresses and the sites' peers, while {@code isInCharge} is true.
    *
-   * @param clock the clock that {@code agents} uses
    * @param toSite writes to the topic of a region's view, and returns false if that has failed
    */
   public void publishAddresses(
       LiveAgents agents,
       ClusterStateReplica view,
-      Clock clock,
       BooleanSupplier isInCharge,
       BiPredicate<RegionId, ViewMessage> toSite) {
     PeerPublisher sites = new PeerPublisher(toSite);
     onRecreated = sites::recreated;
-    Supplier<PeerPlan> plan = () -> view.read(state -> agents.peers().plan(state, clock.instant()));
+    Supplier<PeerPlan> plan =
+        () -> view.read(state -> agents.peers().plan(state, runtime.instant()));
     repeating.repeat(
         Duration.ZERO,
         AgentAddressPublisher.STEP,
-        () -> addresses.step(agents, plan, sites, isInCharge.getAsBoolean(), clock.instant()));
+        () -> addresses.step(agents, plan, sites, isInCharge.getAsBoolean(), runtime.instant()));
   }
 
   private void repeat() throws InterruptedException {
@@ -244,7 +239,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   @Override
   public void close() {
     repeating.close();
-    readers.forEach(TopicReader::close);
+    readers.forEach(TopicSubscription::close);
     producer.close(Duration.ofSeconds(1));
   }
 }

@@ -13,6 +13,7 @@ import io.sealift.net.server.ConnectionGuard;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.runtime.telemetry.TraceScope;
 import io.vertx.core.Vertx;
@@ -20,7 +21,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,7 +55,7 @@ public final class RequestPipeline {
       Executor workers,
       ClusterStateReplica view,
       CommandGateway commands,
-      InstantSource clock,
+      RoleRuntime runtime,
       CoordinatorAuditLogger audits,
       int maxEventStreams) {}
 
@@ -202,7 +202,7 @@ public final class RequestPipeline {
       RequestAuditRecorder audit,
       Function<Instant, AuthenticationResult> check) {
     authenticator.requireCurrent();
-    Instant now = services.clock().instant();
+    Instant now = services.runtime().instant();
     AuthenticationResult authentication = authentic(exchange, audit, check, now);
     authenticator.authorize(authentication.identity(), audit.action(), now);
     return authentication;

@@ -52,7 +52,7 @@ public record RestCall(
   }
 
   public Instant now() {
-    return services.clock().instant();
+    return services.runtime().instant();
   }
 
   /**

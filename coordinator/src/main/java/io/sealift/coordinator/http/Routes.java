@@ -43,7 +43,8 @@ public final class Routes {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(Routes.class);
 
-  private final Router router;
+  private final Map<ApiRoute<?, ?>, Route> routes = new LinkedHashMap<>();
+  private final Map<String, Refusal> refusals = new LinkedHashMap<>();
   private final RestRequestDispatcher endpoints;
   private final Map<String, List<String>> methods = new LinkedHashMap<>();
 
@@ -54,17 +55,13 @@ public final class Routes {
    * @param ids creates the ids of requests and sessions
    */
   public Routes(
-      Vertx vertx,
-      RequestPipeline pipeline,
-      Authenticator authenticator,
-      SessionCookie cookie,
-      IdSource ids) {
-    this.router = Router.router(vertx);
+      RequestPipeline pipeline, Authenticator authenticator, SessionCookie cookie, IdSource ids) {
+
     this.endpoints =
         new RestRequestDispatcher(
             pipeline,
             new RestAuthenticator(
-                pipeline, authenticator, cookie, pipeline.services().clock(), ids),
+                pipeline, authenticator, cookie, pipeline.services().runtime(), ids),
             ids);
   }
 
@@ -114,7 +111,7 @@ public final class Routes {
 
   /** Refuses every request below a path. The path does not appear in the OpenAPI document. */
   public Routes refuse(String path, Refusal refusal) {
-    router.route(path).handler(routing -> endpoints.refuse(routing.request(), refusal));
+    refusals.put(path, refusal);
     return this;
   }
 
@@ -164,12 +161,7 @@ public final class Routes {
       Set<String> query,
       RouteHandler endpoint) {
     EndpointSpec spec = new EndpointSpec(access, maxBodyBytes, query, route.toString());
-    router
-        .route(HttpMethod.valueOf(route.method()), route.path())
-        .handler(
-            routing ->
-                endpoints.handle(
-                    routing.request(), Map.copyOf(routing.pathParams()), spec, endpoint));
+    routes.put(route, new Route(spec, endpoint));
     methods.computeIfAbsent(route.path(), key -> new ArrayList<>()).add(route.method());
     return this;
   }
@@ -181,13 +173,34 @@ public final class Routes {
     return copy;
   }
 
-  public Handler<HttpServerRequest> handler() {
+  public Handler<HttpServerRequest> handler(Vertx vertx) {
+    Router router = Router.router(vertx);
+    all()
+        .forEach(
+            (key, route) ->
+                router
+                    .route(HttpMethod.valueOf(key.method()), key.path())
+                    .handler(routing -> dispatch(routing, route)));
+    refusals.forEach(
+        (path, refusal) ->
+            router.route(path).handler(routing -> endpoints.refuse(routing.request(), refusal)));
     router.route().order(-1).handler(this::onlyPlainPaths);
     methods.forEach(
         (path, allowed) -> router.route(path).handler(routing -> wrongMethod(routing, allowed)));
     router.route().handler(routing -> routing.fail(404));
     router.route().failureHandler(this::failed);
     return router;
+  }
+
+  record Route(EndpointSpec spec, RouteHandler handler) {}
+
+  Map<ApiRoute<?, ?>, Route> all() {
+    return routes;
+  }
+
+  private void dispatch(RoutingContext routing, Route route) {
+    endpoints.handle(
+        routing.request(), Map.copyOf(routing.pathParams()), route.spec(), route.handler());
   }
 
   private void onlyPlainPaths(RoutingContext routing) {

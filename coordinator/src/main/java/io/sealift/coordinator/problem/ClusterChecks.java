@@ -16,11 +16,9 @@ import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.tls.CertificateExpiry;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,17 +35,20 @@ import java.util.stream.Collectors;
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
 
-  private static final InstantSource STEADY = SystemRuntime.INSTANCE.monotonic();
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
   private ClusterChecks() {}
 
   static void clocks(
-      ClusterState state, LiveAgents agents, Instant now, List<ProblemFinding> found) {
+      ClusterState state,
+      LiveAgents agents,
+      Instant now,
+      Instant steady,
+      List<ProblemFinding> found) {
     Duration jump = ClockReading.of(state).map(ClockReading::jump).orElse(Duration.ZERO);
     // True if the clock jumped while this process ran. Otherwise a forward jump of less than a day
     // is not reported, because it could just be the time for which the cluster was down.
-    boolean wasSeen = isLarge(Duration.between(STEADY.instant(), now));
+    boolean wasSeen = isLarge(Duration.between(steady, now));
     if (isLarge(jump) && (wasSeen || jump.isNegative() || jump.toDays() > 0)) {
       String message =
           "The coordinator's clock is %s the time that the cluster has counted. Correct it if it is"

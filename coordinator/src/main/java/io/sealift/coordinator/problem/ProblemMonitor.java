@@ -12,7 +12,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RegionJson;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +41,8 @@ public final class ProblemMonitor implements AutoCloseable {
   private final HostChecks hosts = new HostChecks();
   private final CapacityChecks capacity = new CapacityChecks(Runtime.getRuntime().maxMemory());
   private final ProblemHysteresis hysteresis = new ProblemHysteresis();
-  private final Worker timer = SystemRuntime.INSTANCE.worker("problems");
+  private final Worker timer;
+  private final InstantSource steady;
 
   /**
    * The parts of this coordinator that the checks ask directly, because their state is not in the
@@ -55,18 +56,20 @@ public final class ProblemMonitor implements AutoCloseable {
       RegionReader regions,
       CatalogPolicy policy,
       LocalComponents own,
-      InstantSource clock) {
+      RoleRuntime runtime) {
     this.own = own;
     this.view = view;
     this.regions = regions;
     this.policy = policy;
 
-    this.clock = clock;
+    this.clock = runtime;
+    this.steady = runtime.monotonic();
+    this.timer = runtime.worker("problems");
   }
 
   /** Starts the regular checks, and passes their results to the notifier. */
   public void start(WebhookNotifier notifier, String coordinatorId) {
-    InstantSource steady = SystemRuntime.INSTANCE.monotonic();
+
     Supplier<List<Webhook>> hooks =
         () -> view.read(state -> Webhook.servedBy(state, coordinatorId));
     Worker.Work round = () -> notifier.run(hooks.get(), all(), steady.instant(), clock.instant());
@@ -126,7 +129,7 @@ public final class ProblemMonitor implements AutoCloseable {
           capacity.check(state, all, own.backups().bytesForBranches(), found);
           hosts.check(state, found);
           ReleaseSkewChecks.check(state, all, regions.agents(now), found);
-          ClusterChecks.clocks(state, regions.agents(), now, found);
+          ClusterChecks.clocks(state, regions.agents(), now, steady.instant(), found);
           ClusterChecks.restore(state, found);
 
           ClusterChecks.webhooks(state, found);

@@ -7,28 +7,16 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
-import io.sealift.net.dial.ProxySettings;
-import io.sealift.net.dial.Urls;
 import io.sealift.net.http.BufferedResponse;
-import io.sealift.net.http.HttpCall;
-import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.WebhookFormat;
 import io.sealift.protocol.message.UntrustedText;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,20 +27,13 @@ import java.util.stream.Stream;
  *
  * @param proxies the proxies that the coordinator's environment names
  */
-public record WebhookClient(SecretSealer sealer, IdSource ids, ProxySettings proxies) {
-  /**
-   * The timeout of a delivery. It must be shorter than the command line's request timeout, so that
-   * a test of a webhook can report the failure.
-   */
-  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transport) {
 
   /**
    * The maximum number of follow-on problems listed in one event. Events must be small, because the
    * journal stores a webhook's whole queue as one record.
    */
   private static final int MOST_CONSEQUENCES = 3;
-
-  private static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /**
    * The accepted webhook URLs; the two groups form the origin. After a password, a second "@" is
@@ -98,32 +79,15 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, ProxySettings pro
 
     WebhookFormat format = hook.effectiveFormat();
     List<String> texts = events.stream().map(WebhookClient::line).toList();
-    return send(url.get(), ChatFormats.contentType(format), ChatFormats.body(format, texts, events))
-        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+    return transport
+        .send(url.get(), ChatFormats.contentType(format), ChatFormats.body(format, texts, events))
         .thenApply(response -> WebhookFailure.of(response, format, url.get()))
         .exceptionally(e -> Optional.of(WebhookFailure.of(e, url.get())));
   }
 
-  private CompletableFuture<BufferedResponse> send(URI url, String contentType, byte[] body) {
-    Map<String, String> headers = new HashMap<>(Map.of("content-type", contentType));
-    if (url.getRawUserInfo() != null) {
-      headers.put("Authorization", Urls.basic(Urls.credentials(url.getRawUserInfo())));
-    }
-    try {
-      var server = HttpTarget.of(url, Optional.empty(), proxiesFor(url));
-      return new HttpCall("POST", url, headers, server, TIMEOUT).fetch(body, MAX_ANSWER_BYTES);
-    } catch (IOException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  /** Java's properties, such as {@code https.proxyHost}, override the environment. */
-  private ProxySettings proxiesFor(URI url) {
-    Proxy proxy = ProxySelector.getDefault().select(url).get(0);
-    return proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress at
-        ? new ProxySettings(
-            Map.of(url.getScheme() + "_proxy", at.getHostString() + ":" + at.getPort()))
-        : proxies;
+  /** Posts one message. The result must complete within seconds. */
+  public interface Transport {
+    CompletableFuture<BufferedResponse> send(URI url, String contentType, byte[] body);
   }
 
   /**

@@ -3,11 +3,10 @@ package io.sealift.coordinator.progress;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AgeAwareRecordHandler;
-import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.RegionMessageDecoder;
 import io.sealift.net.kafka.SiteTokenBucket;
-import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicSubscription;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
@@ -48,13 +47,10 @@ public final class ProgressReportConsumer extends AgeAwareRecordHandler {
   }
 
   /** Starts to read the reports of the last hour and all later ones. */
-  public TopicReader start(
-      KafkaSettings settings, Supplier<Set<RegionId>> regions, KafkaHealth health) {
-    return TopicReader.following(
-        Optional.of(clock.instant().minus(AGE)),
-        settings,
+  public TopicSubscription start(TopicClients topics, Supplier<Set<RegionId>> regions) {
+    return topics.read(
         () -> regions.get().stream().map(Topics::reports).toList(),
-        health,
+        Optional.of(clock.instant().minus(AGE)),
         this);
   }
 

@@ -14,7 +14,7 @@ import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Scheduler;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,7 +140,7 @@ public final class SiteDiagnosisStore {
    * returned handle is closed. Call it after the journal is read, so that removed regions are
    * known, and before the first agent message, whose diagnosis it would overwrite.
    */
-  public AutoCloseable persistIn(Path directory) throws IOException {
+  public AutoCloseable persistIn(Path directory, Scheduler scheduler) throws IOException {
     for (Path file : Directories.list(directory)) {
       // Ignore a damaged file, because the site's next report replaces it.
       StateFile.shared(file, RegionDiagnoses.class)
@@ -148,7 +148,7 @@ public final class SiteDiagnosisStore {
           .filter(saved -> !agents.isRemoved(saved.region()))
           .ifPresent(saved -> known.put(saved.region(), saved.agents()));
     }
-    Worker saving = SystemRuntime.INSTANCE.worker("diagnoses");
+    Worker saving = scheduler.worker("diagnoses");
     saving.repeat(SAVE_EVERY, SAVE_EVERY, () -> save(directory));
     return () -> {
       saving.close();

@@ -10,6 +10,7 @@ import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -260,13 +260,13 @@ public final class ViewSyncTracker {
    * Completes when the running agents of these regions have applied all changes so far, and at the
    * latest after 3 seconds.
    */
-  public synchronized CompletionStage<Void> whenApplied(Set<RegionId> regions) {
+  public synchronized CompletionStage<Void> whenApplied(Set<RegionId> regions, Scheduler timers) {
     if (!isFollowed) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> answer = new CompletableFuture<>();
     open.add(new SyncWaiter(++questions, regions, answer));
-    return answer.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    return timers.orTimeout(answer, PATIENCE).exceptionally(timeout -> null);
   }
 
   /**

@@ -6,23 +6,28 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.OperationState;
+import io.sealift.runtime.schedule.Scheduler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 
 /**
  * Waits until operations or jobs have ended, according to this coordinator's replica of the cluster
  * state. Safe for use by many threads.
  */
 public final class CompletionWaiter {
-  private static final long TIMEOUT_SECONDS = 8;
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
   private final Map<CopyJobId, CompletableFuture<Entity>> waiting = new ConcurrentHashMap<>();
   private final ClusterStateReplica view;
+  private final Scheduler scheduler;
+  private final Executor answering;
 
-  public CompletionWaiter(ClusterStateReplica view) {
+  public CompletionWaiter(ClusterStateReplica view, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.answering = scheduler.threads("completions");
     this.view = view;
   }
 
@@ -36,16 +41,15 @@ public final class CompletionWaiter {
    * completes exceptionally.
    */
   public CompletionStage<Boolean> jobEnded(CopyJobId id, Duration timeout) {
-    return end(id, CopyJob.KIND)
-        .handle((job, failure) -> job != null)
-        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return scheduler
+        .orTimeout(end(id, CopyJob.KIND).copy(), timeout)
+        .handle((job, failure) -> job != null);
   }
 
   private CompletableFuture<Entity> end(CopyJobId id, String kind) {
     CompletableFuture<Entity> end =
         waiting.computeIfAbsent(
-            id,
-            unseen -> new CompletableFuture<Entity>().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            id, unseen -> scheduler.orTimeout(new CompletableFuture<>(), TIMEOUT));
     // Check the current state only after registering the future, so that a job which ends between
     // the two steps is not missed.
     view.read(state -> state.find(kind + id)).ifPresent(this::seen);
@@ -67,7 +71,7 @@ public final class CompletionWaiter {
   private void complete(CopyJobId id, Entity ended) {
     CompletableFuture<Entity> end = waiting.get(id);
     if (end != null) {
-      end.completeAsync(() -> ended);
+      end.completeAsync(() -> ended, answering);
     }
   }
 }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * ClusterStateReplica#read}.
  */
 public final class JobReader {
-  private record CachedPositions(QueuePositions places, long nanos) {}
+  private record CachedPositions(QueuePositions places, Instant at) {}
 
   private final ProgressAggregator progress;
   private final LiveAgents agents;
@@ -218,7 +218,7 @@ public final class JobReader {
         done.bytesPerSecond(),
         done.etaSeconds(),
         target.state() instanceof TargetState.Waiting && target.awaitedHub().isEmpty()
-            ? place(state, target.id())
+            ? place(state, target.id(), now)
             : Optional.empty(),
         target.round(),
         disks(state, target),
@@ -334,10 +334,9 @@ public final class JobReader {
         : Optional.empty();
   }
 
-  private Optional<Integer> place(ClusterState state, TargetId id) {
-    long now = System.nanoTime();
+  private Optional<Integer> place(ClusterState state, TargetId id, Instant now) {
     CachedPositions picture = pictured;
-    if (picture != null && now - picture.nanos() < queueAge.toNanos()) {
+    if (picture != null && Duration.between(picture.at(), now).abs().compareTo(queueAge) < 0) {
       Optional<Integer> place = picture.places().of(id);
       // Use the cached queue position if there is one. Otherwise the target was queued after the
       // cache was filled, and the positions are recomputed.

@@ -6,34 +6,29 @@ import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.model.IdSource;
-import io.sealift.net.kafka.ClockStepSafeKafkaClient;
-import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicSubscription;
+import io.sealift.net.kafka.TopicWriter;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import java.time.Clock;
+import io.sealift.runtime.schedule.RoleRuntime;
+import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,40 +48,30 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
   private final Map<String, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
-  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
+  private final TopicWriter producer;
   // The producer blocks while it has no metadata, so it must not run on a thread that serves
   // requests.
-  private final ThreadPoolExecutor sending =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(MAX_UNSENT),
-          task -> new Thread(task, "nonce-sender"));
-  private final TopicReader reader;
+  private final Worker sending;
+  private final Semaphore room = new Semaphore(MAX_UNSENT);
+  private final TopicSubscription reader;
   private final NonceCache nonces;
   private final IdSource ids;
-  private final Clock clock;
+  private final RoleRuntime runtime;
 
-  public KafkaNonceLog(
-      KafkaSettings settings, NonceCache nonces, KafkaHealth health, IdSource ids, Clock clock) {
+  public KafkaNonceLog(TopicClients topics, NonceCache nonces, RoleRuntime runtime) {
     this.nonces = nonces;
-    this.ids = ids;
-    this.clock = clock;
-    Map<String, Object> properties = settings.producer();
+    this.ids = runtime.ids();
+    this.sending = runtime.worker("nonce-sender");
+    this.runtime = runtime;
+    Map<String, Object> properties = new HashMap<>();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis() / 2);
 
-    this.producer = ClockStepSafeKafkaClient.producer(properties);
-    this.reader =
-        TopicReader.following(
-            Optional.of(clock.instant().minus(STILL_COUNTS)),
-            settings,
-            () -> List.of(Topics.NONCES),
-            health,
-            this::read);
+    this.producer = topics.writer(properties);
+    producer.connect();
+    Instant since = runtime.instant().minus(STILL_COUNTS);
+    this.reader = topics.read(() -> List.of(Topics.NONCES), Optional.of(since), this::read);
   }
 
   /**
@@ -119,8 +104,8 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     CompletableFuture<Boolean> isFirst = new CompletableFuture<>();
     waiting.put(claim.claimId(), isFirst);
     send(claim);
-    return isFirst
-        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+    return runtime
+        .orTimeout(isFirst, TIMEOUT)
         .exceptionallyCompose(
             problem ->
                 CompletableFuture.failedFuture(
@@ -130,32 +115,32 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
   private void send(NonceClaim claim) {
     try {
-      sending.execute(() -> publish(claim));
+      if (!room.tryAcquire()) {
+        throw new RejectedExecutionException("too many nonces are unsent");
+      }
+      sending.once(() -> publish(claim));
     } catch (RejectedExecutionException e) {
       failed(claim, e);
     }
   }
 
   private void publish(NonceClaim claim) {
-    try {
-      Future<RecordMetadata> unused =
-          producer
-              .get()
-              .send(
-                  new ProducerRecord<>(Topics.NONCES, claim.accessKeyId(), codec.encode(claim)),
-                  (metadata, problem) -> {
-                    if (problem != null) {
-                      failed(claim, problem);
-                    }
-                  });
-    } catch (KafkaException e) {
-      failed(claim, e);
-    }
+    room.release();
+    var sent =
+        producer.send(
+            new ProducerRecord<>(Topics.NONCES, claim.accessKeyId(), codec.encode(claim)));
+    var unused =
+        sent.whenComplete(
+            (metadata, problem) -> {
+              if (problem != null) {
+                failed(claim, problem);
+              }
+            });
   }
 
   // Handles a nonce that could not be published, by failing the request that waits for it. A
   // read-only request does not wait, so its failure is only logged.
-  private void failed(NonceClaim claim, Exception problem) {
+  private void failed(NonceClaim claim, Throwable problem) {
     CompletableFuture<Boolean> isFirst = waiting.get(claim.claimId());
     if (isFirst != null) {
       isFirst.completeExceptionally(problem);
@@ -171,7 +156,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
         throw new MessageFormatException("message is empty");
       }
       NonceClaim claim = codec.decode(value);
-      boolean isFirst = nonces.applyClaim(claim, clock.instant());
+      boolean isFirst = nonces.applyClaim(claim, runtime.instant());
       CompletableFuture<Boolean> asked = waiting.get(claim.claimId());
       if (asked != null) {
         asked.complete(isFirst);
@@ -188,8 +173,8 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
   @Override
   public void close() {
-    sending.shutdown();
     producer.close(Duration.ofSeconds(1));
+    sending.close();
     reader.close();
   }
 }

@@ -8,26 +8,24 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.ClockStepSafeKafkaClient;
-import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicWriter;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.apache.kafka.clients.producer.Callback;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,39 +52,45 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
-  private final Worker thread = SystemRuntime.INSTANCE.worker("site-views");
-  private final Worker calling = SystemRuntime.INSTANCE.worker("roll-calls");
-  private final ClockStepSafeKafkaClient<KafkaProducer<String, byte[]>> producer;
+  private final Worker thread;
+  private final Worker calling;
+  private final TopicWriter producer;
   private final JournalFollower followed;
   private final DecisionEngine engine;
+  private final RoleRuntime runtime;
 
-  public KafkaSiteMessenger(KafkaSettings kafka, JournalFollower followed, DecisionEngine engine) {
-    Map<String, Object> properties = kafka.producer();
+  public KafkaSiteMessenger(
+      TopicClients topics, JournalFollower followed, DecisionEngine engine, RoleRuntime runtime) {
+    Map<String, Object> properties = new HashMap<>();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
-    this.producer = ClockStepSafeKafkaClient.producer(properties);
+    this.producer = topics.writer(properties);
+    producer.connect();
     this.followed = followed;
     this.engine = engine;
+    this.runtime = runtime;
+    this.thread = runtime.worker("site-views");
+    this.calling = runtime.worker("roll-calls");
   }
 
-  public void start(CatalogPolicy policy, SecretSealer sealer, LiveAgents agents, Clock clock) {
+  public void start(CatalogPolicy policy, SecretSealer sealer, LiveAgents agents) {
 
     calling.repeat(
         CALL_STEP,
         CALL_STEP,
         () ->
-            read(state -> agents.dueRollCalls(state, clock.instant()))
-                .forEach(region -> send(region, new ViewMessage.RollCall(clock.instant()))));
+            read(state -> agents.dueRollCalls(state, runtime.instant()))
+                .forEach(region -> send(region, new ViewMessage.RollCall(runtime.instant()))));
     calling.repeat(CALL_STEP, CALL_STEP, () -> agents.diagnoses().sendRequests(this::send));
     ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
     thread.repeat(
         Duration.ZERO,
         STEP,
         () -> {
-          long began = System.nanoTime();
-          publisher.step(clock.instant());
-          TimeUnit.NANOSECONDS.sleep(
-              Math.min(LONGEST_PAUSE.toNanos(), PAUSE_FACTOR * (System.nanoTime() - began)));
+          long began = runtime.nanoTime();
+          publisher.step(runtime.instant());
+          long pause = PAUSE_FACTOR * (runtime.nanoTime() - began);
+          runtime.sleep(Duration.ofNanos(Math.min(LONGEST_PAUSE.toNanos(), pause)));
         });
   }
 
@@ -122,20 +126,19 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
    * Returns the channel for backup messages to the sites. It uses the Kafka topics of the views,
    * because only one region can read each of those topics.
    */
-  public ClusterBackupService.SiteChannel forBackups(LiveAgents agents, Clock clock) {
+  public ClusterBackupService.SiteChannel forBackups(LiveAgents agents) {
     return new ClusterBackupService.SiteChannel(
-        this::isOwner, region -> agents.isAlive(region, clock.instant()), this::send);
+        this::isOwner, region -> agents.isAlive(region, runtime.instant()), this::send);
   }
 
   /**
    * Writes to the topic of the region's view without waiting. Returns false if that fails at once.
    */
   public boolean send(RegionId region, ViewMessage message) {
-    AtomicBoolean failed = new AtomicBoolean();
-    Callback noted =
+    BiConsumer<RecordMetadata, @Nullable Throwable> noted =
         (written, problem) -> {
           if (problem != null) {
-            failed.set(true);
+
             LOGGER
                 .atWarn()
                 .addKeyValue("region", region)
@@ -144,12 +147,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
           }
         };
     var record = new ProducerRecord<>(Topics.views(region), message.key(), codec.encode(message));
-    try {
-      var unused = producer.get().send(record, noted);
-    } catch (KafkaException | IllegalStateException e) {
-      noted.onCompletion(null, e);
-    }
-    return !failed.get();
+    return !producer.send(record).whenComplete(noted).isCompletedExceptionally();
   }
 
   @Override

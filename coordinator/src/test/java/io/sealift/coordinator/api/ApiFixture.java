@@ -40,6 +40,7 @@ import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.SignedRequest;
 import io.sealift.security.ticket.TicketSigner;
+import io.sealift.testing.ManualRuntime;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -91,7 +92,7 @@ final class ApiFixture implements AutoCloseable {
 
   final ClusterStateReplica view = new ClusterStateReplica();
   final FakeJournal cluster = new FakeJournal(view);
-  final CompletionWaiter ends = new CompletionWaiter(view);
+  final CompletionWaiter ends = new CompletionWaiter(view, SystemRuntime.INSTANCE);
   final FakeEngine engine = new FakeEngine();
   final NoKafkaAccess topics = new NoKafkaAccess();
   final FakeArchive archive = new FakeArchive();
@@ -162,15 +163,15 @@ final class ApiFixture implements AutoCloseable {
       Path directory, ApiSettings settings, AuthFailureLimiter refusals, EnginePolicy policy)
       throws IOException, InterruptedException {
     certificates =
-        new ClusterCertificates(Optional.of(authority(directory)), "kafka:9092", view, () -> now);
+        new ClusterCertificates(
+            Optional.of(authority(directory)), "kafka:9092", view, new ManualRuntime(() -> now));
     backups =
         new ClusterBackupService(
             new CoordinatorDataDirectory(directory),
             Optional.empty(),
             new FakeBackupSource(),
             view,
-            () -> now,
-            () -> now);
+            new ManualRuntime(() -> now, () -> now));
     policy.knownRegions().forEach(cluster::put);
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     accounts();
@@ -194,7 +195,6 @@ final class ApiFixture implements AutoCloseable {
                 policy.catalog(),
                 policy.maxTargets(),
                 ends,
-                telemetry,
                 audits.audits(),
                 AuditReader.of(
                     new AuditSettings(
@@ -206,7 +206,8 @@ final class ApiFixture implements AutoCloseable {
                 certificates,
                 backups,
                 new RandomIdSource(),
-                () -> now));
+                new ManualRuntime(() -> now)),
+            telemetry);
     port = server.start();
     metricsPort = server.startMetrics("127.0.0.1", 0);
   }

@@ -33,6 +33,7 @@ import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -54,7 +55,9 @@ final class GoodRequests {
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
             new RandomIdSource());
-    KmsActionContext kms = new KmsActionContext(view, new CompletionWaiter(view), Optional.empty());
+    KmsActionContext kms =
+        new KmsActionContext(
+            view, new CompletionWaiter(view, SystemRuntime.INSTANCE), Optional.empty());
 
     return RpcActionRegistryFactory.of(ecs, kms).all().stream();
   }

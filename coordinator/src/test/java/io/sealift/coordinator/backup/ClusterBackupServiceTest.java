@@ -22,6 +22,7 @@ import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupState;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.BootId;
+import io.sealift.testing.ManualRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -67,7 +68,11 @@ class ClusterBackupServiceTest {
 
   private ClusterBackupService open(Optional<Path> directory) {
     return new ClusterBackupService(
-        new CoordinatorDataDirectory(home), directory, source, view, () -> now, () -> now);
+        new CoordinatorDataDirectory(home),
+        directory,
+        source,
+        view,
+        new ManualRuntime(() -> now, () -> now));
   }
 
   private void restart(Optional<Path> directory) {

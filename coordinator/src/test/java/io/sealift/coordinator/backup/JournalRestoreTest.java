@@ -3,6 +3,7 @@ package io.sealift.coordinator.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
@@ -11,6 +12,7 @@ import io.sealift.model.EngineGeneration;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -144,7 +146,9 @@ class JournalRestoreTest {
 
   @Test
   void aRestoreThatACoordinatorHasFencedSaysSo() {
-    JournalTopicClient journal = new JournalTopicClient(KafkaSettings.of("localhost:1"));
+    JournalTopicClient journal =
+        new JournalTopicClient(
+            new BrokerClients(KafkaSettings.of("localhost:1")), SystemRuntime.INSTANCE);
 
     assertThat(
             journal.failure(

@@ -14,6 +14,7 @@ import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
+import io.sealift.testing.ManualRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -39,7 +40,8 @@ class ClusterCertificatesTest {
     own = new CertificateAuthoritySettings(directory, YEAR, Optional.empty(), Optional.empty());
     own.at(now).createAuthority();
     foreign = new CertificateAuthority(CertificateAuthority.create("other", now, YEAR));
-    certificates = new ClusterCertificates(Optional.of(own), "kafka:9092", view, () -> now);
+    certificates =
+        new ClusterCertificates(Optional.of(own), "kafka:9092", view, new ManualRuntime(() -> now));
   }
 
   private X509Certificate issue(CertificateAuthority authority, String name) {

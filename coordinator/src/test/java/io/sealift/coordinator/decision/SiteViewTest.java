@@ -42,6 +42,7 @@ import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -381,7 +382,8 @@ class SiteViewTest {
     assertThat(known.isAwaited(SOUTH, cluster.now)).isTrue();
 
     cluster.now = cluster.now.plusSeconds(60);
-    CompletableFuture<Void> applied = known.whenApplied(Set.of(SOUTH)).toCompletableFuture();
+    CompletableFuture<Void> applied =
+        known.whenApplied(Set.of(SOUTH), SystemRuntime.INSTANCE).toCompletableFuture();
     step();
     assertThat(applied).isCompleted();
     assertThat(behind()).contains("it has no contact with the head office");
@@ -397,7 +399,8 @@ class SiteViewTest {
     cluster.now = cluster.now.plusSeconds(11);
     agentRuns();
 
-    CompletableFuture<Void> applied = known.whenApplied(Set.of(SOUTH)).toCompletableFuture();
+    CompletableFuture<Void> applied =
+        known.whenApplied(Set.of(SOUTH), SystemRuntime.INSTANCE).toCompletableFuture();
     publish();
 
     assertThat(applied).isCompleted();

@@ -16,6 +16,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -87,7 +88,7 @@ class CommandAgeTest {
 
   @Test
   void whatABrokerTakesLateIsNotCarriedOut() {
-    CommandDeadline deadline = new CommandDeadline();
+    CommandDeadline deadline = new CommandDeadline(SystemRuntime.INSTANCE);
     assertThat(deadline.isKnown()).isFalse();
     deadline.updateBrokerTime(
         new RecordMetadata(

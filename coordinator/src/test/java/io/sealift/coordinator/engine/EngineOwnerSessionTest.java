@@ -36,6 +36,7 @@ import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
@@ -144,7 +145,7 @@ class EngineOwnerSessionTest {
             metrics),
         effects,
         metrics,
-        Clock.systemUTC());
+        SystemRuntime.INSTANCE);
   }
 
   @BeforeEach

@@ -3,6 +3,7 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.net.kafka.Topics;
+import io.sealift.testing.ManualRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ExpiredDirectiveFinderTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private final ExpiredDirectiveFinder leftovers =
-      new ExpiredDirectiveFinder("ticket-key/own", () -> NOW);
+      new ExpiredDirectiveFinder("ticket-key/own", new ManualRuntime(() -> NOW));
 
   private void record(String key, Duration age, byte @Nullable [] value) {
     leftovers.handle(

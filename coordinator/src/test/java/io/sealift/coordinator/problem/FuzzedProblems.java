@@ -27,7 +27,7 @@ public final class FuzzedProblems {
     images.faultySources(found);
     new HostChecks().check(state, found);
     ClusterChecks.links(state, regions, now, found);
-    ClusterChecks.clocks(state, regions.agents(), now, found);
+    ClusterChecks.clocks(state, regions.agents(), now, Instant.now(), found);
 
     found.forEach(finding -> finding.since(now));
     return RootCauseAnalysis.fold(found, Set.of(), CallerIdentity.NOBODY);

@@ -32,7 +32,10 @@ final class WebhookClientTest {
   WebhookClientTest(@TempDir Path directory) throws IOException {
     var proxy = new ProxySettings(Map.of("HTTP_PROXY", receiver.origin()));
     client =
-        new WebhookClient(SecretSealer.open(directory.resolve("key")), new RandomIdSource(), proxy);
+        new WebhookClient(
+            SecretSealer.open(directory.resolve("key")),
+            new RandomIdSource(),
+            new HttpWebhookTransport(proxy));
   }
 
   @AfterEach

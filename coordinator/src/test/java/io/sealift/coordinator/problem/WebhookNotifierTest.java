@@ -58,7 +58,9 @@ final class WebhookNotifierTest {
     receiver = new Receiver();
     client =
         new WebhookClient(
-            SecretSealer.open(directory.resolve("key")), new RandomIdSource(), ProxySettings.NONE);
+            SecretSealer.open(directory.resolve("key")),
+            new RandomIdSource(),
+            new HttpWebhookTransport(ProxySettings.NONE));
     stored = client.create(receiver.url(), Optional.empty());
     notifier = new WebhookNotifier(client, this::save);
   }

@@ -7,6 +7,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -34,10 +35,10 @@ class SiteDiagnosisStoreTest {
               Optional.of("Asia/Tokyo")),
           NOW);
     }
-    first.persistIn(work).close();
+    first.persistIn(work, SystemRuntime.INSTANCE).close();
 
     LiveAgents next = new LiveAgents();
-    AutoCloseable saving = next.diagnoses().persistIn(work);
+    AutoCloseable saving = next.diagnoses().persistIn(work, SystemRuntime.INSTANCE);
     assertThat(next.diagnoses().of(SOUTH, NOW.plusSeconds(999_999)).agents())
         .hasSize(8)
         .allSatisfy(

@@ -109,7 +109,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             caller.identity(),
             exchange.trace(),
             parameters,
-            pipeline.services().clock().instant(),
+            pipeline.services().runtime().instant(),
             request.host(),
             pipeline.services().commands());
     return pipeline

@@ -98,7 +98,7 @@ public record RegionsResource(
     return regions
         .agents()
         .views()
-        .whenApplied(covered)
+        .whenApplied(covered, call.services().runtime())
         .thenApply(
             done ->
                 Response.ok(

@@ -87,7 +87,7 @@ class JobEngineIT {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
       ClusterStateReplica view = new ClusterStateReplica();
-      try (KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
+      try (KafkaCommandSender sender = TestEngine.sender(kafka);
           TopicReader reader =
               TopicReader.fromBeginning(
                   kafka,
@@ -206,7 +206,7 @@ class JobEngineIT {
     KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
     new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
     broker.close();
-    try (KafkaCommandSender sender = new KafkaCommandSender(kafka, ids)) {
+    try (KafkaCommandSender sender = TestEngine.sender(kafka)) {
       List<CompletableFuture<CommandOutcome>> refused =
           List.of(
               sender.send(TestEngine.ACCOUNT, traces.begin(), command),
@@ -321,7 +321,7 @@ class JobEngineIT {
       }
       ClusterStateReplica view = new ClusterStateReplica();
       try (TestEngine engine = engine(kafka, "coordinator-1", Set.of(REGION, ADDED));
-          KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
+          KafkaCommandSender sender = TestEngine.sender(kafka);
           TopicReader reader =
               TopicReader.fromBeginning(
                   kafka,
@@ -378,7 +378,7 @@ class JobEngineIT {
   /** Starts another engine, which decides the command. */
   private void decide(KafkaSettings kafka, Command command) throws Exception {
     ClusterStateReplica view = new ClusterStateReplica();
-    try (KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
+    try (KafkaCommandSender sender = TestEngine.sender(kafka);
         TopicReader reader =
             TopicReader.fromBeginning(
                 kafka, List.of(Topics.JOURNAL), health, new JournalFollower(view, sender::seen));

@@ -11,11 +11,13 @@ import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.JournalTopicClient;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
+import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.harness.Role;
 import io.sealift.system.kafka.TopicChanges;
@@ -63,7 +65,11 @@ class JournalBackupIT {
   /** Does the work of a coordinator, because none would start in this state. */
   private static void assertNoBackup(
       CoordinatorDataDirectory files, KafkaSettings kafka, String reason) {
-    var source = new HeadOfficeBackupSource(files, new JournalTopicClient(kafka), Map::of);
+    var source =
+        new HeadOfficeBackupSource(
+            files,
+            new JournalTopicClient(new BrokerClients(kafka), SystemRuntime.INSTANCE),
+            Map::of);
     assertThatThrownBy(
             () -> source.withJournal(source.parts()).writeTo(OutputStream.nullOutputStream()))
         .hasMessageContaining(reason);

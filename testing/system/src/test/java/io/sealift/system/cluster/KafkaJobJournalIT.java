@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.engine.AppendRefusedException;
+import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.engine.JobJournalContract;
 import io.sealift.coordinator.engine.Journal;
 import io.sealift.coordinator.engine.JournalAccessLostException;
@@ -31,7 +32,6 @@ import io.sealift.system.kafka.TopicDamage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -94,7 +94,7 @@ class KafkaJobJournalIT extends JobJournalContract {
               follower.handle(record);
             });
     private final KafkaJournal journal =
-        new KafkaJournal(kafka, follower, mark(), Clock.systemUTC());
+        new KafkaJournal(new BrokerClients(kafka), follower, mark(), SystemRuntime.INSTANCE);
 
     @Override
     public ClaimResult claim(String coordinatorId) throws JournalAccessLostException {

@@ -71,7 +71,7 @@ class LateCommandIT {
       ClusterStateReplica view = new ClusterStateReplica();
       try (TestEngine engine =
               TestEngine.start(directory, kafka, "coordinator-1", deciders, health, authenticator);
-          KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
+          KafkaCommandSender sender = TestEngine.sender(kafka);
           TopicReader reader =
               TopicReader.fromBeginning(
                   kafka,

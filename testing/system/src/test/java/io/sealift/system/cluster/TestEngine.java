@@ -4,10 +4,13 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
+import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.engine.CopyRequestAuthenticator;
 import io.sealift.coordinator.engine.DecisionEngine;
+import io.sealift.coordinator.engine.EngineEnvironment;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
+import io.sealift.coordinator.engine.KafkaCommandSender;
 import io.sealift.coordinator.engine.OutboxMessageFactory;
 import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -20,10 +23,12 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.KafkaTopicClients;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,7 +97,7 @@ record TestEngine(TopicReader reader, DecisionEngine engine) implements AutoClos
     return new TestEngine(
         TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, journal),
         DecisionEngine.start(
-            kafka,
+            new BrokerClients(kafka),
             new DecisionEngine.Member(id, Duration.ofSeconds(6)),
             deciders,
             authenticator,
@@ -101,13 +106,18 @@ record TestEngine(TopicReader reader, DecisionEngine engine) implements AutoClos
                 new TicketSigner("tk" + ids.next()),
                 TestSigner.SIGNER,
                 ADMINISTRATOR),
-            new DecisionEngine.EngineEnvironment(
-                Clock.systemUTC(),
+            new EngineEnvironment(
+                SystemRuntime.INSTANCE,
                 new SimpleMeterRegistry(),
                 journal,
                 JournalHighWaterMark.open(directory.resolve(id)),
                 health,
                 new CoordinatorAuditLogger(trail, key -> Optional.empty()))));
+  }
+
+  static KafkaCommandSender sender(KafkaSettings kafka) {
+    var health = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
+    return new KafkaCommandSender(new KafkaTopicClients(kafka, health), SystemRuntime.INSTANCE);
   }
 
   boolean isOwner() {

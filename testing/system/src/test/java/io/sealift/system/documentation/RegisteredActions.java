@@ -10,6 +10,7 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.RandomIdSource;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.util.Optional;
 
 /** The actions as a coordinator registers them, with nothing behind them. */
@@ -25,7 +26,9 @@ public final class RegisteredActions {
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
             new RandomIdSource());
-    KmsActionContext kms = new KmsActionContext(view, new CompletionWaiter(view), Optional.empty());
+    KmsActionContext kms =
+        new KmsActionContext(
+            view, new CompletionWaiter(view, SystemRuntime.INSTANCE), Optional.empty());
 
     return RpcActionRegistryFactory.of(ecs, kms);
   }

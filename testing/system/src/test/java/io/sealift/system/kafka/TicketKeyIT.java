@@ -18,6 +18,7 @@ import io.sealift.model.StoreId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.KafkaTopicClients;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
@@ -36,7 +37,6 @@ import io.sealift.system.process.Workplace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -126,7 +126,11 @@ class TicketKeyIT {
 
   private TicketKeyAnnouncer coordinator(TicketSigner signer) throws Exception {
     return TicketKeyAnnouncer.start(
-        settings, signer, new ClusterStateReplica(), health, Clock.systemUTC(), INTERVAL);
+        new KafkaTopicClients(settings, health),
+        signer,
+        new ClusterStateReplica(),
+        SystemRuntime.INSTANCE,
+        INTERVAL);
   }
 
   private void write(String key, byte[] value) throws Exception {

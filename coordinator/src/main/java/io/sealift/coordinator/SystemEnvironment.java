@@ -1,0 +1,86 @@
+package io.sealift.coordinator;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.coordinator.api.ApiServices;
+import io.sealift.coordinator.engine.BrokerClients;
+import io.sealift.coordinator.engine.KafkaClients;
+import io.sealift.coordinator.engine.TaskLagMonitor;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.BrokerDiskMonitor;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.KafkaStartupWait;
+import io.sealift.net.kafka.KafkaTopicClients;
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.kafka.TopicMonitor;
+import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.TopicSubscription;
+import io.sealift.runtime.schedule.RoleRuntime;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.RoleMetricsRegistry;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The operating system, real brokers and real ports.
+ *
+ * @param waits is told why Kafka is unreachable at the start
+ */
+record SystemEnvironment(
+    CoordinatorSettings settings, RoleMetricsRegistry telemetry, Consumer<String> waits)
+    implements CoordinatorEnvironment {
+  @Override
+  public RoleRuntime runtime() {
+    return SystemRuntime.INSTANCE;
+  }
+
+  @Override
+  public MeterRegistry meters() {
+    return telemetry.registry();
+  }
+
+  @Override
+  public KafkaClients kafka() {
+    return new BrokerClients(settings.kafka());
+  }
+
+  @Override
+  public TopicClients connect(KafkaHealth health) throws IOException, InterruptedException {
+    new KafkaStartupWait(settings.kafka(), waits).untilReachable();
+    return new KafkaTopicClients(settings.kafka(), health);
+  }
+
+  @Override
+  public TopicSubscription readJournal(KafkaHealth health, RecordHandler handler) {
+    return TopicReader.ofJournal(settings.kafka(), health, handler, runtime());
+  }
+
+  @Override
+  public Supplier<Optional<String>> watchKafka(
+      KafkaHealth health,
+      Supplier<Set<RegionId>> regions,
+      Consumer<String> recreated,
+      Consumer<AutoCloseable> opened)
+      throws InterruptedException {
+    KafkaSettings kafka = settings.kafka();
+    var topics = TopicMonitor.start(kafka, health, Principals.COORDINATOR, regions, recreated);
+    opened.accept(topics);
+    meters().gauge(MetricNames.KAFKA_UNDERREPLICATED, topics, TopicMonitor::underreplicated);
+    opened.accept(TaskLagMonitor.start(kafka, regions, meters()));
+    var disks = BrokerDiskMonitor.start(kafka, settings.diskReserve().bytes(), meters());
+    opened.accept(disks);
+    return disks::shortage;
+  }
+
+  @Override
+  public ApiPorts serve(ApiServices services, Consumer<AutoCloseable> opened)
+      throws IOException, InterruptedException {
+    return ApiPorts.open(settings, services, telemetry, opened);
+  }
+}

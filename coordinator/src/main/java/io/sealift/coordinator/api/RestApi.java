@@ -1,0 +1,143 @@
+package io.sealift.coordinator.api;
+
+import io.sealift.coordinator.api.rest.AccountsResource;
+import io.sealift.coordinator.api.rest.AuditResource;
+import io.sealift.coordinator.api.rest.BackupsResource;
+import io.sealift.coordinator.api.rest.DownloadsResource;
+import io.sealift.coordinator.api.rest.DryRunKeyChecks;
+import io.sealift.coordinator.api.rest.HealthAndOpenApiResource;
+import io.sealift.coordinator.api.rest.HoldsResource;
+import io.sealift.coordinator.api.rest.HostReportsResource;
+import io.sealift.coordinator.api.rest.ImageNamesResource;
+import io.sealift.coordinator.api.rest.ImagesResource;
+import io.sealift.coordinator.api.rest.ImportsResource;
+import io.sealift.coordinator.api.rest.JobsResource;
+import io.sealift.coordinator.api.rest.JoinResource;
+import io.sealift.coordinator.api.rest.KeysResource;
+import io.sealift.coordinator.api.rest.OperationsResource;
+import io.sealift.coordinator.api.rest.QuotasResource;
+import io.sealift.coordinator.api.rest.RecoveryResource;
+import io.sealift.coordinator.api.rest.RegionChangesResource;
+import io.sealift.coordinator.api.rest.RegionLogsResource;
+import io.sealift.coordinator.api.rest.RegionsResource;
+import io.sealift.coordinator.api.rest.ResourceGroupsResource;
+import io.sealift.coordinator.api.rest.SessionsResource;
+import io.sealift.coordinator.api.rest.SharesResource;
+import io.sealift.coordinator.api.rest.SnapshotsResource;
+import io.sealift.coordinator.api.rest.TransferTicketIssuer;
+import io.sealift.coordinator.api.rest.WebhooksResource;
+import io.sealift.coordinator.http.CommandGateway;
+import io.sealift.coordinator.http.RequestPipeline;
+import io.sealift.coordinator.http.Routes;
+import io.sealift.coordinator.http.SessionCookie;
+import io.sealift.coordinator.problem.ProblemMonitor;
+import io.sealift.coordinator.problem.WebhookClient;
+import io.sealift.coordinator.problem.WebhookNotifier;
+import io.sealift.coordinator.query.CatalogReader;
+import io.sealift.coordinator.query.ImageNameReader;
+import io.sealift.coordinator.query.JobLookup;
+import io.sealift.coordinator.query.JobReader;
+import io.sealift.coordinator.query.RegionReader;
+import io.sealift.runtime.schedule.RoleRuntime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * Assembles the REST resources without a listener, and runs the problem monitor that they show.
+ * Thread-safe.
+ */
+public record RestApi(
+    ApiServices services, RequestPipeline pipeline, ProblemMonitor problems, WebhookClient webhooks)
+    implements AutoCloseable {
+  private static final Duration QUEUE_PICTURE_AGE = Duration.ofMillis(500);
+
+  /** Starts to look for problems, and to notify the webhooks. */
+  public static RestApi start(
+      ApiServices services,
+      Executor workers,
+      int maxEventStreams,
+      WebhookClient.Transport transport) {
+    RoleRuntime runtime = services.runtime();
+    var commands = new CommandGateway(services.commands(), workers);
+    var shared =
+        new RequestPipeline.Services(
+            workers, services.view(), commands, runtime, services.audits(), maxEventStreams);
+    var own =
+        new ProblemMonitor.LocalComponents(
+            services.certificates(), services.backups(), services.health());
+    var regions = new RegionReader(services.agents(), services.progress());
+    var problems =
+        new ProblemMonitor(services.view(), regions, services.catalogPolicy(), own, runtime);
+    var webhooks = new WebhookClient(services.accessKeys().sealer(), services.ids(), transport);
+    problems.start(new WebhookNotifier(webhooks, services.commands()), services.coordinatorId());
+    return new RestApi(
+        services, new RequestPipeline(services.authenticator(), shared), problems, webhooks);
+  }
+
+  Routes emptyRoutes(SessionCookie cookie) {
+    return new Routes(pipeline, services.authenticator(), cookie, services.ids());
+  }
+
+  /** Returns the routes of all resources, for one listener. */
+  public Routes routes(SessionCookie cookie, DryRunKeyChecks.KeyChecker keys) {
+    Routes routes = emptyRoutes(cookie);
+    CatalogReader catalog = new CatalogReader(services.progress(), services.agents());
+    JobReader jobs = new JobReader(services.progress(), services.agents(), QUEUE_PICTURE_AGE);
+
+    CommandGateway commands = pipeline.services().commands();
+    TransferTicketIssuer offers =
+        new TransferTicketIssuer(
+            services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
+    JobLookup allJobs =
+        new JobLookup(services.view(), services.archive(), jobs, services.runtime());
+    DryRunKeyChecks keyTrials = new DryRunKeyChecks(keys);
+    RegionReader regions = new RegionReader(services.agents(), services.progress());
+    List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
+
+    new ImagesResource(catalog).addTo(routes);
+    new DownloadsResource(offers).addTo(routes);
+    new SharesResource().addTo(routes);
+    new HoldsResource().addTo(routes);
+    new JobsResource(services.operations(), allJobs, services.dryRun(), keyTrials).addTo(routes);
+    new ImportsResource(offers).addTo(routes);
+    new ImageNamesResource(new ImageNameReader(catalog, jobs, services.catalogPolicy()))
+        .addTo(routes);
+    new HostReportsResource(services.agents().hosts()).addTo(routes);
+    new SnapshotsResource(catalog).addTo(routes);
+    new KeysResource(catalog).addTo(routes);
+    new QuotasResource().addTo(routes);
+    new AccountsResource(
+            services.view(),
+            commands,
+            services.accessKeys(),
+            services.authenticator().lastUses(),
+            services.certificates(),
+            services.kafkaAccess())
+        .addTo(routes);
+    new ResourceGroupsResource(services.ids()).addTo(routes);
+    new WebhooksResource(webhooks).addTo(routes);
+    new AuditResource(services.auditLog()).addTo(routes);
+    new RegionsResource(regions, services.maxTargets(), problems, signingKeys).addTo(routes);
+    new RegionChangesResource(services.kafkaAccess()).addTo(routes);
+    new JoinResource(
+            services.certificates(),
+            regions,
+            services.authenticator().refusals(),
+            services.backups(),
+            services.accessKeys())
+        .addTo(routes);
+    new RegionLogsResource(services.agents().diagnoses()).addTo(routes);
+    new RecoveryResource().addTo(routes);
+    new BackupsResource(services.backups()).addTo(routes);
+    new OperationsResource(catalog, services.archive()).addTo(routes);
+    new HealthAndOpenApiResource(services.health()::whyNotReady).addTo(routes);
+    new SessionsResource(services.authenticator(), cookie, services.ids()).addTo(routes);
+    return routes;
+  }
+
+  @Override
+  public void close() {
+    problems.close();
+  }
+}
