@@ -19,8 +19,9 @@ import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.EngineGeneration;
-import io.sealift.model.RandomIdSource;
+import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
+import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.message.ForwardCompatibleJson;
@@ -28,6 +29,7 @@ import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.AccessKey;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,11 +39,28 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Restores the journal, and the coordinator's secrets that belong to it. */
-record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKafkaConnector kafka)
+public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Connector kafka)
     implements BackupPartRestorer {
   private static final String NAME = HeadOfficeBackupSource.PART;
   private static final String SECRETS = HeadOfficeBackupSource.SECRETS;
   private static final String ADMINISTRATOR = HeadOfficeBackupSource.ADMINISTRATOR;
+
+  /** Connects to Kafka. With {@code replace}, it may first move the broker's files away. */
+  public interface Connector {
+    Connection open(boolean replace) throws IOException, CommandFailure;
+  }
+
+  /** The way to the journal. Closing stops the broker if the restore has started it. */
+  public record Connection(JournalTopicClient journal, Closeable end) implements Closeable {
+    Connection(KafkaSettings settings, Closeable end) {
+      this(new JournalTopicClient(new BrokerClients(settings), SystemRuntime.INSTANCE), end);
+    }
+
+    @Override
+    public void close() throws IOException {
+      end.close();
+    }
+  }
 
   @Override
   public String name() {
@@ -55,9 +74,8 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
     // Read the input files first, so that a damaged one fails before Kafka's data is touched.
     EngineGeneration seen = seen();
     JournalRestore records = new JournalRestore(backup.file().toString(), backup::journal);
-    try (RestoreKafkaConnector.Connection connection = kafka.open(run.replaceJournal())) {
-      JournalTopicClient journal =
-          new JournalTopicClient(new BrokerClients(connection.settings()), SystemRuntime.INSTANCE);
+    try (Connection connection = kafka.open(run.replaceJournal())) {
+      JournalTopicClient journal = connection.journal();
       Optional<JournalTopicClient.OffsetRange> extent = journal.extent();
       Optional<JournalSummary> present =
           !run.replaceJournal() && extent.isPresent() && extent.get().first() == 0
@@ -91,7 +109,7 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
           .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
       // Save the administrator's new access key before writing the journal. Otherwise a crash could
       // lose the key, because a rerun skips a journal that is already restored.
-      Account.StoredAccessKey key = newAdministratorKey();
+      Account.StoredAccessKey key = newAdministratorKey(journal.runtime().ids());
       try {
         records.writeTo(journal, seen(), key, run.now());
       } catch (IOException e) {
@@ -263,8 +281,8 @@ record JournalRestorer(CoordinatorDataDirectory files, short replicas, RestoreKa
     }
   }
 
-  private Account.StoredAccessKey newAdministratorKey() throws IOException {
-    AccessKey key = AccessKey.random(new RandomIdSource());
+  private Account.StoredAccessKey newAdministratorKey(IdSource ids) throws IOException {
+    AccessKey key = AccessKey.random(ids);
     String sealed = SecretSealer.open(files.secrets()).seal(key.id(), key.secret());
     AtomicFile.writePrivate(files.administrator(), AccessKeyFile.lines(key));
     return new Account.StoredAccessKey(key.id(), sealed, true);

@@ -99,7 +99,8 @@ record LocalInstallation(
         new CoordinatorDataDirectory(coordinator.dataDirectory()),
         (short) coordinator.replicationFactor(),
         new RestoreKafkaConnector(
-            coordinator.kafka(), read(Role.KAFKA).map(BrokerConfig::of), trial, options));
+                coordinator.kafka(), read(Role.KAFKA).map(BrokerConfig::of), trial, options)
+            ::open);
   }
 
   /** Returns the settings of the first process with the role. */

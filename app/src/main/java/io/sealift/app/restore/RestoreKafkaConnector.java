@@ -6,6 +6,7 @@ import io.sealift.app.broker.FreePortFinder;
 import io.sealift.app.broker.KafkaAdminOptions;
 import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.app.layout.TrialDirectoryGuard;
+import io.sealift.app.restore.JournalRestorer.Connection;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.net.kafka.KafkaReachability;
@@ -29,14 +30,6 @@ record RestoreKafkaConnector(
     Optional<TrialClusterLayout> trial,
     KafkaAdminOptions options) {
 
-  /** The settings to reach Kafka. Closing stops the broker if the restore has started it. */
-  record Connection(KafkaSettings settings, Closeable end) implements Closeable {
-    @Override
-    public void close() throws IOException {
-      end.close();
-    }
-  }
-
   /**
    * Connects to Kafka. If {@code replace} is set and the local broker is stopped, first renames its
    * data directory, so that the broker starts empty.
@@ -59,7 +52,7 @@ record RestoreKafkaConnector(
 
   /** Checks that the newly started broker is reachable at its configured address. */
   private static Connection reachable(Connection own) throws IOException {
-    String servers = own.settings().bootstrapServers();
+    String servers = own.journal().kafka().settings().bootstrapServers();
     try {
       String unused = KafkaReachability.ownAddress(servers);
       return own;

@@ -6,13 +6,10 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.StalledFetchDetector;
 import io.sealift.net.kafka.Topics;
-import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,13 +19,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -44,7 +39,6 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
-  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
 
   // A read of the journal that ends within this time cannot miss records through log compaction. It
   // is half of the topic's min.compaction.lag.ms.
@@ -129,20 +123,8 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
    * leave.
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(runtime, Backoff.POLL, STOP_TIME);
-    try (Admin admin = Admin.create(kafka.settings().admin(ADMIN_TIMEOUT))) {
-      while (AdminFutures.await(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
-          .values()
-          .stream()
-          .anyMatch(group -> !group.members().isEmpty())) {
-        if (retries.isOver()) {
-          return true;
-        }
-        retries.pause();
-      }
-      return false;
-    } catch (GroupIdNotFoundException e) {
-      return false;
+    try {
+      return !kafka.awaitEmptyGroup(Topics.ENGINE_GROUP, STOP_TIME);
     } catch (KafkaException e) {
       throw failure("restore", e);
     }

@@ -5,6 +5,9 @@ import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.TopicProvisioner;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -15,9 +18,12 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /** The clients of real Kafka brokers. */
 public record BrokerClients(KafkaSettings settings) implements KafkaClients {
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
+
   @Override
   public Producer<String, byte[]> producer(Map<String, Object> properties) {
     return new KafkaProducer<>(properties);
@@ -32,7 +38,7 @@ public record BrokerClients(KafkaSettings settings) implements KafkaClients {
 
   @Override
   public String topicId(String topic) throws InterruptedException {
-    try (Admin admin = Admin.create(settings.admin(Duration.ofSeconds(30)))) {
+    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
       var found = AdminFutures.await(admin.describeTopics(List.of(topic)).allTopicNames());
       return found.values().iterator().next().topicId().toString();
     }
@@ -42,5 +48,24 @@ public record BrokerClients(KafkaSettings settings) implements KafkaClients {
   public void createTopics(Collection<RegionId> regions, short replicas)
       throws InterruptedException {
     new TopicProvisioner(settings.admin()).provision(regions, replicas);
+  }
+
+  @Override
+  public boolean awaitEmptyGroup(String group, Duration timeout) throws InterruptedException {
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, timeout);
+    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
+      while (AdminFutures.await(admin.describeConsumerGroups(List.of(group)).all())
+          .values()
+          .stream()
+          .anyMatch(found -> !found.members().isEmpty())) {
+        if (retries.isOver()) {
+          return false;
+        }
+        retries.pause();
+      }
+      return true;
+    } catch (GroupIdNotFoundException e) {
+      return true;
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -24,4 +25,7 @@ public interface KafkaClients {
 
   /** Creates the missing topics of the cluster and of these regions. */
   void createTopics(Collection<RegionId> regions, short replicas) throws InterruptedException;
+
+  /** Waits until the consumer group has no members. Returns false after the timeout. */
+  boolean awaitEmptyGroup(String group, Duration timeout) throws InterruptedException;
 }

@@ -8,6 +8,7 @@ import io.sealift.testing.simulation.MemoryBroker;
 import io.sealift.testing.simulation.SimulatedProcess;
 import io.sealift.testing.simulation.Simulation;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -73,6 +74,16 @@ final class MemoryKafka {
       public String topicId(String topic) {
         requireReachable(process);
         return topic + "-" + broker.epoch(topic);
+      }
+
+      @Override
+      public boolean awaitEmptyGroup(String group, Duration timeout) {
+        return simulation.runUntil(
+            () ->
+                owner == null
+                    || simulation.elapsedNanos() - ownerHeardAtNanos
+                        >= CoordinatorSettings.SESSION_TIMEOUT.toNanos(),
+            timeout);
       }
 
       @Override
