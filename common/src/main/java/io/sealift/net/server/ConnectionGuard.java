@@ -113,7 +113,7 @@ public final class ConnectionGuard {
   private final Cache<String, Boolean> known =
       Caffeine.newBuilder().maximumSize(MAX_KNOWN).executor(Runnable::run).build();
 
-  ConnectionGuard(Limits limits, Ticker time) {
+  public ConnectionGuard(Limits limits, Ticker time) {
     this.limits = limits;
     this.budgets =
         Caffeine.newBuilder()
@@ -165,7 +165,7 @@ public final class ConnectionGuard {
    * Registers a newly accepted connection, before it gets an event loop. May evict another
    * connection to make room. Returns false if the new connection must be refused.
    */
-  synchronized boolean admit(Channel channel) {
+  public synchronized boolean admit(Channel channel) {
     GuardedConnection place = new GuardedConnection(channel);
     if (!spendStart(place)) {
       return false;

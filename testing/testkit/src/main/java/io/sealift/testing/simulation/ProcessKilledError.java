@@ -2,7 +2,7 @@ package io.sealift.testing.simulation;
 
 /** Unwinds a thread of a killed process, because Java cannot stop a thread. */
 public final class ProcessKilledError extends Error {
-  ProcessKilledError() {
+  public ProcessKilledError() {
     super("the simulated process was killed", null, false, false);
   }
 }
