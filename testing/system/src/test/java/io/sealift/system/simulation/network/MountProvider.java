@@ -3,6 +3,7 @@ package io.sealift.system.simulation.network;
 import io.sealift.runtime.file.Directories;
 import io.sealift.system.simulation.network.SimulatedDisk.Access;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessMode;

@@ -102,6 +102,7 @@ final class ServerConnection extends ConnectionBase implements HttpConnection {
   }
 
   @Override
+  @Deprecated
   public HttpConnection goAway(long code, int stream, Buffer data) {
     throw new UnsupportedOperationException();
   }
