@@ -1,5 +1,7 @@
 package io.sealift.system.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
