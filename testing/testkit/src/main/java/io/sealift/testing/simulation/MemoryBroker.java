@@ -50,6 +50,7 @@ public final class MemoryBroker {
   private final Map<String, Set<Runnable>> waiting = new TreeMap<>();
   private final List<Consumer<ConsumerRecord<String, byte[]>>> observers = new ArrayList<>();
   private final Map<String, Integer> epochs = new HashMap<>();
+  private final Set<SimulatedMachine> refused = new HashSet<>();
   private Content content = Content.empty();
   private boolean isDown;
   private Duration longestDelay = Duration.ofMillis(20);
@@ -83,8 +84,20 @@ public final class MemoryBroker {
     isDown = isStopped;
   }
 
+  /** Denies or allows a machine's access to all topics. Its clients see an outage. */
+  public void setRefused(SimulatedMachine client, boolean isRefused) {
+    if (isRefused) {
+      refused.add(client);
+    } else {
+      refused.remove(client);
+    }
+  }
+
   public boolean isReachableFrom(SimulatedProcess process) {
-    return !isDown && process.isAlive() && process.machine().reaches(machine);
+    return !isDown
+        && !refused.contains(process.machine())
+        && process.isAlive()
+        && process.machine().reaches(machine);
   }
 
   /** Sets how long a record may take to the broker, and again to each reader. */

@@ -1,0 +1,184 @@
+package io.sealift.system.simulation.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.kms.local.KeyRingBackupCopy;
+import io.sealift.app.run.KeyRingRestorer;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.IdSource;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.PinnedRecoveryKey;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.authority.CertificateAuthority;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.system.simulation.SimulatedCluster;
+import io.sealift.system.simulation.site.SimulatedSite;
+import io.sealift.testing.simulation.Simulation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Sends the requests of {@code region add} and {@code join}, and keeps each machine's login. It
+ * also stands in for Kafka's access rules, which admit only a region's present certificate.
+ */
+final class JoinedMachines {
+  private static final String PUBLIC_KEY =
+      Base64.getEncoder()
+          .encodeToString(
+              CertificateAuthority.selfSigned("site", Simulation.START, Duration.ZERO)
+                  .certificate()
+                  .getPublicKey()
+                  .getEncoded());
+
+  private record Credentials(Region certifiedAs, AccessKey login) {}
+
+  private final SimulatedCluster cluster;
+  private final AdministratorCalls office;
+  private final IdSource secrets;
+  private final Map<RegionId, Credentials> joined = new TreeMap<>();
+  private final Set<RegionId> withoutAccessRule = new TreeSet<>();
+
+  JoinedMachines(SimulatedCluster cluster, IdSource secrets) {
+    this.cluster = cluster;
+    this.office = new AdministratorCalls(cluster);
+    this.secrets = secrets;
+    cluster.office().observe(batch -> updateKafkaAccess());
+  }
+
+  Optional<AccessKey> login(RegionId region) {
+    return Optional.ofNullable(joined.get(region)).map(Credentials::login);
+  }
+
+  /** Joins the site's machine, and restarts its agents. */
+  AccessKey join(SimulatedSite site, Optional<RecoveryKeySafe.KeyRingBackup> ring)
+      throws IOException, InterruptedException {
+    RegionId region = site.region();
+    RecoveryKey lineKey = RecoveryKey.generate();
+    Optional<String> file =
+        ring.isPresent() ? Optional.of(seal(ring.get(), lineKey)) : Optional.empty();
+    office.call(RegionApi.ADD_REGION, new RegionApi.NewRegion(region));
+    String token =
+        office
+            .call(
+                SiteApi.CREATE_JOIN_TOKEN.of(region),
+                new SiteApi.NewJoinToken(Optional.empty(), file, Optional.empty()))
+            .token();
+    SiteApi.JoinStatusJson status =
+        office.call(
+            SiteApi.GET_JOIN_STATUS, new SiteApi.Joining(token, PUBLIC_KEY, Optional.empty()));
+    String secret = secrets.next() + secrets.next();
+    SiteApi.JoinedJson answer =
+        office.call(
+            SiteApi.JOIN,
+            new SiteApi.Joining(
+                token,
+                PUBLIC_KEY,
+                status
+                    .imagesOf()
+                    .map(account -> new SiteApi.JoiningLogin(secret, Optional.empty()))));
+    assertThat(answer.accessKeyId())
+        .as("the login of the machine that has joined %s", region)
+        .isPresent();
+    pinRecoveryKey(site);
+    site.kill();
+    if (ring.isPresent()) {
+      takeOver(site, answer.keyRing().orElseThrow(), lineKey);
+    }
+    var login = new AccessKey(answer.accessKeyId().orElseThrow(), secret);
+    joined.put(
+        region,
+        new Credentials(Region.active(cluster.office().state(), region).orElseThrow(), login));
+    updateKafkaAccess();
+    site.start();
+    return login;
+  }
+
+  private static String seal(RecoveryKeySafe.KeyRingBackup ring, RecoveryKey lineKey)
+      throws IOException {
+    return Base64.getEncoder()
+        .encodeToString(
+            SealedBackup.seal(
+                ring.label(),
+                lineKey.publicHalf(),
+                lineKey.headOffice(),
+                StrictJson.bytes(ring.contents())));
+  }
+
+  private static void takeOver(SimulatedSite site, String file, RecoveryKey lineKey) {
+    try {
+      byte[] content =
+          SealedBackup.decode("the key ring", file)
+              .content(lineKey, lineKey.publicHalf().headOffice());
+      BackupContents ring = ForwardCompatibleJson.read(content, BackupContents.class);
+      if (site.hasVault()) {
+        // KeyRingRestorer would connect to a real Vault.
+        site.setKeyServiceDown(false);
+        KeyRingBackupCopy copy = KeyRingBackupCopy.of(ring.files(), site.keyRingLocator());
+        assertThat(copy.restoreTo(site.keyRingLocator(), Simulation.START).problems()).isEmpty();
+        copy.retireVersions(site.keyRingLocator());
+      } else {
+        keyRingRestorer(site).takeOver(ring, change -> {});
+      }
+    } catch (IOException | CommandFailure e) {
+      throw new AssertionError("join cannot restore the key ring of " + site.region(), e);
+    }
+  }
+
+  static KeyRingRestorer keyRingRestorer(SimulatedSite site) {
+    return new KeyRingRestorer(
+        site.region(), site.settings().keys(), site.storeDirectory(), Optional.empty());
+  }
+
+  /** Works as {@code join --force} without a token. */
+  void pinRecoveryKey(SimulatedSite site) throws IOException, InterruptedException {
+    Optional<RecoveryKeys> offered = office.call(SiteApi.GET_AUTHORITY).recoveryKeys();
+    if (offered.isPresent()) {
+      Directories.createMissingPrivate(site.keyDirectory());
+      PinnedRecoveryKey.besideRing(site.keyDirectory()).pin(offered.get().current());
+    }
+  }
+
+  /** Whether the journal has gone back to a time before this region's last join. */
+  boolean isForgotten(RegionId region) {
+    return login(region)
+        .filter(key -> cluster.office().state().accessKeys().ownerOf(key.id()).isEmpty())
+        .isPresent();
+  }
+
+  /** A new Kafka admits a joined site only after the administrator has confirmed its region. */
+  void kafkaWasReplaced() {
+    withoutAccessRule.addAll(joined.keySet());
+    updateKafkaAccess();
+  }
+
+  void updateKafkaAccess() {
+    ClusterState state = cluster.office().state();
+    withoutAccessRule.removeIf(region -> !SuspendedRight.SuspendedRegion.isSet(state, region));
+    joined.forEach(
+        (region, machine) ->
+            cluster
+                .broker()
+                .setRefused(
+                    cluster.site(region).machine(),
+                    withoutAccessRule.contains(region)
+                        || !Region.active(state, region)
+                            .equals(Optional.of(machine.certifiedAs()))));
+  }
+}
