@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /** The content of a small disk. */
-final class ByteArrayFile implements FileDisk.SparseFile {
+public final class ByteArrayFile implements FileDisk.SparseFile {
   private final byte[] bytes;
 
-  ByteArrayFile(byte[] bytes) {
+  public ByteArrayFile(byte[] bytes) {
     this.bytes = bytes;
   }
 
   /** Describes the disk for an import, as the command line does. */
-  ImportRequest.Disk describe(SnapshotGeometry geometry) throws FailureException {
+  public ImportRequest.Disk describe(SnapshotGeometry geometry) throws FailureException {
     var sketch = new DiskSketchBuilder();
     List<DiskHashes.Segment> segments = new ArrayList<>();
     for (int segment = 0; segment < geometry.segmentCount(); segment++) {

@@ -39,6 +39,8 @@ public final class SimulatedDisk {
   private long freeBytes = TOTAL_BYTES / 2;
   private boolean isReadOnly;
   private boolean isHung;
+  private boolean hasRotted;
+  private long lastFaultNanos = -1;
 
   public SimulatedDisk(Simulation simulation) {
     this.simulation = simulation;
@@ -93,6 +95,7 @@ public final class SimulatedDisk {
 
   /** Changes the byte in the middle of a file, but not the file's time. */
   public void rot(Path real) throws IOException {
+    hasRotted = true;
     FileTime time = Files.getLastModifiedTime(real);
     byte[] bytes = Files.readAllBytes(real);
     bytes[bytes.length / 2]++;
@@ -100,7 +103,23 @@ public final class SimulatedDisk {
     Files.setLastModifiedTime(real, time);
   }
 
+  /**
+   * Whether a fault has affected a call since this time of {@link Simulation#elapsedNanos}. Rot
+   * lasts for ever.
+   */
+  public boolean hasFailedSince(long nanos) {
+    return hasRotted || lastFaultNanos >= nanos;
+  }
+
+  private IOException fault(Path real, String reason) {
+    lastFaultNanos = simulation.elapsedNanos();
+    return new FileSystemException(real.toString(), null, reason);
+  }
+
   long freeBytes() {
+    if (freeBytes < TOTAL_BYTES / 2) {
+      lastFaultNanos = simulation.elapsedNanos();
+    }
     return freeBytes;
   }
 
@@ -113,17 +132,18 @@ public final class SimulatedDisk {
         simulation.run(simulation.between(Duration.ZERO, LONGEST_CALL));
       }
       while (hangs(access, real)) {
+        lastFaultNanos = simulation.elapsedNanos();
         simulation.run(Duration.ofSeconds(1));
       }
     }
     if (access == Access.READ && unreadable.test(real)) {
-      throw new FileSystemException(real.toString(), null, "Input/output error");
+      throw fault(real, "Input/output error");
     }
     if (isReadOnly && (access == Access.CHANGE || access == Access.GROW)) {
-      throw new FileSystemException(real.toString(), null, "Read-only file system");
+      throw fault(real, "Read-only file system");
     }
     if (freeBytes == 0 && access == Access.GROW) {
-      throw new FileSystemException(real.toString(), null, "No space left on device");
+      throw fault(real, "No space left on device");
     }
   }
 

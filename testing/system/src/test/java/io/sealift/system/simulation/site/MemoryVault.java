@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** A key in Vault that can be unreachable. It binds a secret to its context, but hides nothing. */
-final class MemoryVault implements ExternalMasterKey {
+public final class MemoryVault implements ExternalMasterKey {
   private static final String OUTAGE = "Vault does not answer";
 
   private boolean isDown;

@@ -1,0 +1,48 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.GeneratedDataKey;
+import io.sealift.agent.kms.KeyAuditContext;
+import io.sealift.agent.kms.KeyWrapper;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.model.AccountId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.KeyReference;
+import io.sealift.protocol.message.WrappedKey;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/** Unwraps data keys with a ring's file, whatever the states of its keys are. It never writes. */
+public record KeyRingReader(KeyRingLocator place) implements KeyWrapper {
+  @Override
+  public KeyWrapper on(KeyAuditContext work) {
+    return this;
+  }
+
+  @Override
+  public GeneratedDataKey generateDataKey(
+      KeyReference key, AccountId caller, EncryptionContext context) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    String blob = wrapped.blob();
+    if (wrapped.needsVault()) {
+      String sealed = new String(Base64.getDecoder().decode(blob), StandardCharsets.US_ASCII);
+      blob =
+          Base64.getEncoder()
+              .encodeToString(place.outer().orElseThrow().open(sealed, context.canonicalBytes()));
+    }
+    return new PersistentKeyRing(place, new SecureRandom())
+        .read()
+        .require(wrapped.keyId())
+        .seal(wrapped.keyVersion())
+        .open(blob, context.canonicalBytes())
+        .map(DataKey::takeOwnershipOf)
+        .orElseThrow(
+            () -> new KmsException(FailureCode.KEY_NOT_FOUND, "another key has wrapped it"));
+  }
+}
