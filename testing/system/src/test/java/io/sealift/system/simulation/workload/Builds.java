@@ -1,0 +1,181 @@
+package io.sealift.system.simulation.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Image;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.system.simulation.SimulatedImages;
+import io.sealift.system.simulation.site.SimulatedSite;
+import io.sealift.testing.simulation.SimulatedProcess;
+import io.sealift.testing.simulation.Simulation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/** A CI job imports new builds. Each available image must have the bytes of its build. */
+final class Builds implements Feature {
+  private static final int PAGE = 4096;
+  private static final int PAGES = 24;
+
+  private final World world;
+  private final SimulatedImages images;
+
+  /** Each disk begins with its index in this list. */
+  private final List<byte[]> disks = new ArrayList<>();
+
+  private final Map<Integer, Integer> buildByVersion = new HashMap<>();
+  private final Set<ImageId> checked = new HashSet<>();
+  private Optional<SimulatedProcess> job = Optional.empty();
+
+  Builds(World world) {
+    this.world = world;
+    this.images = new SimulatedImages(world.cluster());
+  }
+
+  /** Starts an import, and returns when it has ended, or at a random moment before that. */
+  boolean publish() {
+    if (isImporting()) {
+      return false;
+    }
+    Simulation simulation = world.simulation();
+    SimulatedSite site = world.cluster().sites().get(0);
+    int build = disks.size();
+    disks.add(nextDisk());
+    SimulatedProcess process = simulation.start(site.machine(), "ci");
+    job = Optional.of(process);
+    simulation.note("import build " + build);
+    process
+        .worker("import")
+        .once(
+            () -> {
+              try {
+                JobJson accepted = images.importDisk(World.IMAGE, site.region(), disks.get(build));
+                requireBuild(
+                    world
+                        .state()
+                        .job(accepted.jobId())
+                        .flatMap(CopyJob::imageVersion)
+                        .orElseThrow()
+                        .number(),
+                    disks.get(build));
+              } catch (IOException e) {
+                simulation.note("the import fails: " + e.getMessage());
+              }
+              process.kill();
+            });
+    var unused =
+        simulation.runUntil(
+            () -> !isImporting(), simulation.between(Duration.ZERO, Duration.ofSeconds(5)));
+    return true;
+  }
+
+  private boolean isImporting() {
+    return job.filter(SimulatedProcess::isAlive).isPresent();
+  }
+
+  /** Changes one page and moves another, so that copies reuse blocks and send patches. */
+  private byte[] nextDisk() {
+    RandomGenerator random = world.simulation().random();
+    byte[] disk = new byte[PAGES * PAGE];
+    random.nextBytes(disk);
+    if (!disks.isEmpty()) {
+      byte[] page = Arrays.copyOf(disk, PAGE);
+      disk = disks.get(disks.size() - 1).clone();
+      System.arraycopy(
+          disk, random.nextInt(PAGES) * PAGE, disk, random.nextInt(PAGES) * PAGE, PAGE);
+      System.arraycopy(page, 0, disk, random.nextInt(PAGES) * PAGE, PAGE);
+    }
+    return ByteBuffer.wrap(disk).putInt(disks.size()).array();
+  }
+
+  /** Checks that the disk is an imported build, and returns the index of that build. */
+  int identify(byte[] disk) {
+    int build = ByteBuffer.wrap(disk).getInt();
+    assertThat(build >= 0 && build < disks.size() && Arrays.equals(disk, disks.get(build)))
+        .as("the disk equals its source")
+        .isTrue();
+    return build;
+  }
+
+  /** Checks that the disk is the only build that this version has ever meant. */
+  void requireBuild(int version, byte[] disk) {
+    int build = identify(disk);
+    assertThat(build)
+        .as("the build of version %d", version)
+        .isEqualTo(buildByVersion.computeIfAbsent(version, any -> build));
+  }
+
+  private List<Image> available() {
+    return world.state().all(Image.class, Image.KIND).stream()
+        .filter(image -> image.status() == ImageStatus.AVAILABLE)
+        .toList();
+  }
+
+  @Override
+  public void check() {
+    for (Image image : available()) {
+      if (checked.add(image.imageId())) {
+        read(image);
+      }
+    }
+  }
+
+  private void read(Image image) {
+    try {
+      requireBuild(image.version().number(), images.readDisk(image.region(), image.imageId()));
+    } catch (IOException e) {
+      throw new AssertionError("cannot read the available " + image, e);
+    }
+  }
+
+  @Override
+  public void checkAtEnd() {
+    available().forEach(this::read);
+  }
+
+  @Override
+  public void stateWasRestored() {
+    job.ifPresent(SimulatedProcess::kill);
+    // A number may be used again if neither the backup nor a reachable site knows it.
+    buildByVersion.clear();
+  }
+
+  @Override
+  public void siteWasReplaced(RegionId region) {
+    // The old machine's last report may still be on its way.
+    world.state().images().unorderedIn(region).forEach(image -> checked.add(image.imageId()));
+  }
+
+  @Override
+  public void heal() {
+    VersionList versions = VersionList.of(world.state());
+    boolean isMissing =
+        versions
+            .waiting()
+            .findFirst()
+            .or(() -> versions.released().findFirst())
+            .filter(row -> !row.stored().isEmpty())
+            .isEmpty();
+    if (isMissing && !versions.isHeld()) {
+      var unused = publish();
+    }
+  }
+
+  @Override
+  public List<String> unfinished() {
+    return isImporting() ? List.of("an import runs") : List.of();
+  }
+}

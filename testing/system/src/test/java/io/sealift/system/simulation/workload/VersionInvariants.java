@@ -1,0 +1,229 @@
+package io.sealift.system.simulation.workload;
+
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.HostReportApi.HostReport;
+import io.sealift.system.simulation.workload.VersionList.Row;
+import io.sealift.testing.simulation.Simulation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks releases, rollbacks and retention against {@code docs/reference/versions.md}. It measures
+ * with the true time, so a wrong clock excuses nothing.
+ *
+ * <p>One transaction can contain several decisions. So a condition counts if it holds before or
+ * after the transaction.
+ */
+final class VersionInvariants implements Feature {
+  /** The head office notices a silent site within this running time. */
+  private static final Duration DETECTION = Duration.ofMinutes(10);
+
+  /** A decision may be this much older than its transaction. */
+  private static final Duration TOLERANCE = Duration.ofMinutes(2);
+
+  private final World world;
+  private final Requests requests;
+  private final NavigableMap<Long, Instant> timeByElapsedNanos =
+      new TreeMap<>(Map.of(Long.MIN_VALUE, Simulation.START));
+  private final Map<RegionId, Instant> absentSince = new HashMap<>();
+  private final Map<Integer, Instant> readySince = new HashMap<>();
+  private final Map<Integer, Instant> supersededSince = new HashMap<>();
+  private final Set<Integer> withdrawn = new HashSet<>();
+  private VersionList before = VersionList.EMPTY;
+  private VersionList after = VersionList.EMPTY;
+  private boolean wasRestored;
+
+  VersionInvariants(World world, Requests requests) {
+    this.world = world;
+    this.requests = requests;
+  }
+
+  @Override
+  public void stateWasRestored() {
+    after = VersionList.EMPTY;
+    wasRestored = true;
+  }
+
+  @Override
+  public void check() {
+    before = after;
+    after = VersionList.of(world.state());
+    recordTimes();
+    if (!after.equals(before)) {
+      world.simulation().note("versions " + after);
+      if (before.rule().isPresent() && after.rule().isPresent()) {
+        checkChange();
+      }
+    }
+    // A restore brings back the absences of its backup.
+    absentSince
+        .keySet()
+        .removeIf(region -> !wasRestored && RegionAbsence.of(world.state(), region).isEmpty());
+  }
+
+  private void recordTimes() {
+    Instant now = world.simulation().now();
+    long elapsed = world.simulation().elapsedNanos();
+    timeByElapsedNanos.put(elapsed, now);
+    for (RegionAbsence absence : world.state().all(RegionAbsence.class, RegionAbsence.KIND)) {
+      absentSince.putIfAbsent(
+          absence.region(),
+          Objects.requireNonNull(timeByElapsedNanos.floorEntry(elapsed - DETECTION.toNanos()))
+              .getValue());
+    }
+    after
+        .rows()
+        .headMap(after.latest())
+        .keySet()
+        .forEach(number -> supersededSince.putIfAbsent(number, now));
+    after
+        .waiting()
+        .filter(row -> row.status() == Status.READY)
+        .forEach(row -> readySince.putIfAbsent(row.number(), now));
+  }
+
+  private void checkChange() {
+    for (Row row : after.rows().values()) {
+      if (row.status() == Status.WITHDRAWN && withdrawn.add(row.number())) {
+        require(
+            isAsked("rollback", row.number()) || isAsked("withdraw", row.number()),
+            "only a user withdraws a version");
+      }
+    }
+    if (after.latest() > before.latest()) {
+      checkRelease(after.latest());
+    } else if (after.latest() < before.latest()) {
+      checkRollback();
+    }
+    for (Row row : before.rows().values()) {
+      row.stored().stream()
+          .filter(region -> !exists(row.number(), region))
+          .forEach(region -> checkDeletion(row, region));
+    }
+  }
+
+  private boolean exists(int number, RegionId region) {
+    return world.state().all(Image.class, Image.KIND).stream()
+        .anyMatch(image -> image.version().number() == number && image.region().equals(region));
+  }
+
+  private void checkRelease(int number) {
+    require(either(list -> !list.isHeld()), "no release before a restore is confirmed");
+    boolean isForced = isAsked("release --force", number);
+    for (RegionId region : world.state().regions()) {
+      if (!either(list -> list.isUsable(number, region) || !list.requires(region))) {
+        require(
+            isForced
+                || eitherRule(rule -> hasPassed(absentSince.get(region), rule.maxWaitSeconds())),
+            "a release waits for " + region);
+        world.happened(
+            isForced
+                ? "a forced release leaves a site out"
+                : "a release leaves an absent site out");
+      }
+    }
+    if (!isForced && !isAsked("release", number) && !eitherRule(rule -> !rule.manual())) {
+      require(
+          eitherRule(rule -> hasPassed(readySince.get(number), rule.releaseAfterSeconds())),
+          "a manual rule waits for a user, or for the end of the pilots' test");
+      require(
+          either(list -> list.pilots().stream().allMatch(pilot -> hasApproved(pilot, number))),
+          "all hosts of the pilots report a version before its release");
+      world.happened("the pilots release a version");
+    }
+  }
+
+  private boolean hasApproved(RegionId pilot, int number) {
+    List<HostReport> reports =
+        world.state().all(FollowingHost.class, FollowingHost.KIND).stream()
+            .map(FollowingHost::report)
+            .filter(report -> report.region().equals(pilot))
+            .toList();
+    return !reports.isEmpty()
+        && reports.stream()
+            .allMatch(
+                report -> report.error().isEmpty() && report.version().equals(Optional.of(number)));
+  }
+
+  private void checkRollback() {
+    require(withdrawn.contains(before.latest()), "latest goes back only after a user's decision");
+    before
+        .released()
+        .map(Row::number)
+        .filter(number -> number > after.latest() && !withdrawn.contains(number))
+        .forEach(
+            number ->
+                require(
+                    either(
+                        list -> list.row(number).filter(row -> row.usable().isEmpty()).isPresent()),
+                    "a rollback goes to the newest earlier release that any region can use"));
+    if (world.state().regions().stream()
+        .anyMatch(region -> after.requires(region) && !after.isUsable(after.latest(), region))) {
+      world.happened("a rollback goes to a version that a site lacks");
+    }
+  }
+
+  private void checkDeletion(Row row, RegionId region) {
+    int number = row.number();
+    String kept = "retention keeps %s in %s ".formatted(VersionList.name(number), region);
+    require(either(list -> !list.isHeld()), kept + "until a restore is confirmed");
+    require(!row.isPinned() || isAsked("unpin", number), kept + "while it is pinned");
+    require(either(list -> number < list.latest()), kept + "until a newer version is released");
+    require(eitherRule(rule -> rule.keep().isPresent()), kept + "without --keep");
+    require(
+        eitherRule(
+            rule -> hasPassed(supersededSince.get(number), Optional.of(rule.graceSeconds()))),
+        kept + "during the grace period");
+    if (row.isReleased() && !isAsked("withdraw", number)) {
+      List<Row> newer = after.released().filter(other -> other.number() > number).toList();
+      require(
+          eitherRule(rule -> newer.size() >= rule.keep().orElse(Integer.MAX_VALUE)),
+          kept + "as one of the newest releases");
+      require(
+          newer.stream().anyMatch(other -> other.stored().contains(region)),
+          kept + "as the region's newest release");
+    }
+    world.happened("retention deletes an image");
+  }
+
+  private boolean hasPassed(@Nullable Instant since, Optional<Long> seconds) {
+    return since != null
+        && seconds.isPresent()
+        && since.plusSeconds(seconds.get()).isBefore(world.simulation().now().plus(TOLERANCE));
+  }
+
+  private boolean isAsked(String verb, int number) {
+    return requests.isUnanswered(verb + " " + VersionList.name(number));
+  }
+
+  private boolean either(Predicate<VersionList> condition) {
+    return condition.test(before) || condition.test(after);
+  }
+
+  private boolean eitherRule(Predicate<ReplicationRule> condition) {
+    return either(list -> list.rule().filter(condition).isPresent());
+  }
+
+  private void require(boolean holds, String promise) {
+    if (!holds) {
+      throw new AssertionError(
+          "broken: %s%nbefore %s%nafter  %s%n%s".formatted(promise, before, after, after.rule()));
+    }
+  }
+}
