@@ -142,7 +142,7 @@ public final class Coordinator implements AutoCloseable {
         opened(
             new KafkaAccessReconciler(
                 environment.kafka(),
-                settings.authority().flatMap(own -> own.kafkaAdmin(servers)),
+                settings.authority().flatMap(environment::kafkaAdmin),
                 (short) settings.replicationFactor(),
                 view,
                 removals,

@@ -2,8 +2,10 @@ package io.sealift.coordinator;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.api.ApiServices;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicClients;
@@ -48,4 +50,7 @@ public interface CoordinatorEnvironment {
 
   ApiPorts serve(ApiServices services, Consumer<AutoCloseable> opened)
       throws IOException, InterruptedException;
+
+  /** Returns the rights of Kafka's super user, if the authority's directory has its certificate. */
+  Optional<KafkaAdministration> kafkaAdmin(CertificateAuthoritySettings authority);
 }

@@ -2,11 +2,14 @@ package io.sealift.coordinator;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.api.ApiServices;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.engine.TaskLagMonitor;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.BrokerDiskMonitor;
+import io.sealift.net.kafka.ClusterProvisioner;
+import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.KafkaStartupWait;
@@ -82,5 +85,10 @@ record SystemEnvironment(
   public ApiPorts serve(ApiServices services, Consumer<AutoCloseable> opened)
       throws IOException, InterruptedException {
     return ApiPorts.open(settings, services, telemetry, opened);
+  }
+
+  @Override
+  public Optional<KafkaAdministration> kafkaAdmin(CertificateAuthoritySettings authority) {
+    return authority.kafkaAdmin(settings.kafka().bootstrapServers()).map(ClusterProvisioner::new);
   }
 }

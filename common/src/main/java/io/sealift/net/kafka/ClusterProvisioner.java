@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * the topics and ACLs of removed regions. Other unneeded ACLs may belong to an operator, so they
  * are only reported.
  */
-public record ClusterProvisioner(KafkaSettings kafka) {
+public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministration {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String RULES_CHANGED = "the access rules were changed";
@@ -54,13 +54,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /**
-   * Creates the missing topics and ACLs, and waits until they have reached the brokers.
-   *
-   * @param agents the Kafka principal of each region that gets access
-   * @throws IOException if Kafka refuses or does not answer, or if an existing topic is not as
-   *     required
-   */
+  @Override
   public Outcome provision(
       Collection<RegionId> regions, Map<RegionId, String> agents, short replicationFactor)
       throws IOException, InterruptedException {
@@ -76,12 +70,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /**
-   * Creates the missing topics, quotas and ACLs for the accounts' Kafka clients. Never removes
-   * access; use {@link #revoke} for that.
-   *
-   * @throws IOException if Kafka refuses or does not answer
-   */
+  @Override
   public void provision(AccountKafkaAccess producers, short replicationFactor)
       throws IOException, InterruptedException {
     if (producers.accounts().isEmpty()) {
@@ -134,12 +123,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     return new Removed(deleteTopics(gone), rules);
   }
 
-  /**
-   * Deletes all ACLs and quotas of the matching Kafka users, which also affects their open
-   * connections. Returns descriptions of the deleted ACLs.
-   *
-   * @throws IOException if Kafka refuses or does not answer
-   */
+  @Override
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
     List<AclBinding> rules = deleteRules(rule -> isRevoked.test(userOf(rule)));
     if (rules.isEmpty()) {
@@ -153,11 +137,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /**
-   * Returns the Kafka users that have the ACLs of a region agent.
-   *
-   * @throws IOException if Kafka refuses, does not answer, or has no authorizer
-   */
+  @Override
   public List<String> agents() throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
       return present(admin).stream()
@@ -186,11 +166,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /**
-   * Deletes the topics and share groups of removed regions. Returns the topics' names.
-   *
-   * @throws IOException if Kafka refuses or does not answer
-   */
+  @Override
   public List<String> deleteTopics(Collection<RegionId> gone)
       throws IOException, InterruptedException {
     Set<String> topics = new TreeSet<>(topics(gone));

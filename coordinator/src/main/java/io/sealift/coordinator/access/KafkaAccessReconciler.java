@@ -7,8 +7,7 @@ import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.ClusterProvisioner;
-import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.TopicMismatchException;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.runtime.schedule.RoleRuntime;
@@ -55,7 +54,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   private final RoleRuntime runtime;
   private final KafkaClients own;
-  private final Optional<ClusterProvisioner> admin;
+  private final Optional<KafkaAdministration> admin;
   private final Optional<ProducerAclReconciler> producers;
   private final short replicas;
   private final ClusterStateReplica view;
@@ -76,7 +75,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   public KafkaAccessReconciler(
       KafkaClients own,
-      Optional<KafkaSettings> admin,
+      Optional<KafkaAdministration> admin,
       short replicas,
       ClusterStateReplica view,
       RegionRemovalMarkers removals,
@@ -84,7 +83,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     this.runtime = runtime;
     this.own = own;
     this.thread = runtime.worker("kafka-access");
-    this.admin = admin.map(ClusterProvisioner::new);
+    this.admin = admin;
     this.producers = this.admin.map(rights -> new ProducerAclReconciler(rights, replicas));
     this.replicas = replicas;
     this.view = view;

@@ -4,7 +4,7 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.net.kafka.AccountKafkaAccess;
-import io.sealift.net.kafka.ClusterProvisioner;
+import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.Principals;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,12 +26,12 @@ final class ProducerAclReconciler {
    */
   private static final Duration RECHECK = Duration.ofSeconds(30);
 
-  private final ClusterProvisioner admin;
+  private final KafkaAdministration admin;
   private final short replicas;
   private Optional<AccountKafkaAccess> applied = Optional.empty();
   private Instant appliedAt = Instant.EPOCH;
 
-  ProducerAclReconciler(ClusterProvisioner admin, short replicas) {
+  ProducerAclReconciler(KafkaAdministration admin, short replicas) {
     this.admin = admin;
     this.replicas = replicas;
   }

@@ -6,10 +6,12 @@ import io.sealift.coordinator.ApiPorts;
 import io.sealift.coordinator.CoordinatorEnvironment;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.api.RestApi;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.http.DirectRestCalls;
 import io.sealift.coordinator.problem.WebhookClient;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicClients;
@@ -70,6 +72,11 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
   @Override
   public KafkaClients kafka() {
     return kafka;
+  }
+
+  @Override
+  public Optional<KafkaAdministration> kafkaAdmin(CertificateAuthoritySettings authority) {
+    return Optional.of(new MemoryAcls(broker, process));
   }
 
   @Override

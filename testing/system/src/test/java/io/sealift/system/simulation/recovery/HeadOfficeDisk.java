@@ -32,6 +32,11 @@ final class HeadOfficeDisk {
   private final Path copy;
   private Optional<MemoryBroker.Content> copiedTopics = Optional.empty();
 
+  @CommandLine.Command
+  private static final class Output {
+    @CommandLine.Mixin CommandOutput printout = new CommandOutput();
+  }
+
   HeadOfficeDisk(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.copy = cluster.directory().resolve("old-files");
@@ -75,14 +80,14 @@ final class HeadOfficeDisk {
   /** Runs the parts of {@code sealift restore} for the journal and the key rings. */
   void restore(VerifiedHeadOfficeBackup backup) throws InterruptedException {
     var printed = new StringWriter();
-    var printout = new CommandOutput();
-    var command =
-        new CommandLine(CommandLine.Model.CommandSpec.create())
-            .addMixin("output", printout)
-            .setOut(new PrintWriter(printed));
+    var output = new Output();
+    var command = new CommandLine(output).setOut(new PrintWriter(printed));
     var run =
         new RestoreContext(
-            backup, false, cluster.broker().time(), new RestoreReport(printout, command.getOut()));
+            backup,
+            false,
+            cluster.broker().time(),
+            new RestoreReport(output.printout, command.getOut()));
     try {
       new JournalRestorer(
               files(),

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
 import io.sealift.app.run.KeyRingRestorer;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.coordinator.state.Region;
-import io.sealift.coordinator.state.SuspendedRight;
-import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
@@ -23,20 +20,20 @@ import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.simulation.SimulatedCluster;
+import io.sealift.system.simulation.office.MemoryAcls;
 import io.sealift.system.simulation.site.SimulatedSite;
 import io.sealift.testing.simulation.Simulation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
- * Sends the requests of {@code region add} and {@code join}, and keeps each machine's login. It
- * also stands in for Kafka's access rules, which admit only a region's present certificate.
+ * Sends the requests of {@code region add} and {@code join}, and keeps each machine's login. The
+ * broker refuses a joined machine unless an ACL names its certificate.
  */
 final class JoinedMachines {
   private static final String PUBLIC_KEY =
@@ -47,19 +44,25 @@ final class JoinedMachines {
                   .getPublicKey()
                   .getEncoded());
 
-  private record Credentials(Region certifiedAs, AccessKey login) {}
+  private record Credentials(String principal, AccessKey login) {}
 
   private final SimulatedCluster cluster;
   private final AdministratorCalls office;
   private final IdSource secrets;
   private final Map<RegionId, Credentials> joined = new TreeMap<>();
-  private final Set<RegionId> withoutAccessRule = new TreeSet<>();
 
   JoinedMachines(SimulatedCluster cluster, IdSource secrets) {
     this.cluster = cluster;
     this.office = new AdministratorCalls(cluster);
     this.secrets = secrets;
-    cluster.office().observe(batch -> updateKafkaAccess());
+    cluster
+        .broker()
+        .observe(
+            record -> {
+              if (record.topic().equals(MemoryAcls.TOPIC)) {
+                updateKafkaAccess();
+              }
+            });
   }
 
   Optional<AccessKey> login(RegionId region) {
@@ -73,7 +76,8 @@ final class JoinedMachines {
     RecoveryKey lineKey = RecoveryKey.generate();
     Optional<String> file =
         ring.isPresent() ? Optional.of(seal(ring.get(), lineKey)) : Optional.empty();
-    office.call(RegionApi.ADD_REGION, new RegionApi.NewRegion(region));
+    String principal =
+        office.call(RegionApi.ADD_REGION, new RegionApi.NewRegion(region)).principal();
     String token =
         office
             .call(
@@ -102,9 +106,7 @@ final class JoinedMachines {
       takeOver(site, answer.keyRing().orElseThrow(), lineKey);
     }
     var login = new AccessKey(answer.accessKeyId().orElseThrow(), secret);
-    joined.put(
-        region,
-        new Credentials(Region.active(cluster.office().state(), region).orElseThrow(), login));
+    joined.put(region, new Credentials(principal, login));
     updateKafkaAccess();
     site.start();
     return login;
@@ -162,23 +164,13 @@ final class JoinedMachines {
         .isPresent();
   }
 
-  /** A new Kafka admits a joined site only after the administrator has confirmed its region. */
-  void kafkaWasReplaced() {
-    withoutAccessRule.addAll(joined.keySet());
-    updateKafkaAccess();
-  }
-
   void updateKafkaAccess() {
-    ClusterState state = cluster.office().state();
-    withoutAccessRule.removeIf(region -> !SuspendedRight.SuspendedRegion.isSet(state, region));
+    List<String> admitted = MemoryAcls.admitted(cluster.broker());
     joined.forEach(
         (region, machine) ->
             cluster
                 .broker()
                 .setRefused(
-                    cluster.site(region).machine(),
-                    withoutAccessRule.contains(region)
-                        || !Region.active(state, region)
-                            .equals(Optional.of(machine.certifiedAs()))));
+                    cluster.site(region).machine(), !admitted.contains(machine.principal())));
   }
 }

@@ -106,7 +106,7 @@ public final class Operator {
     powerOff();
     disk.erase(keepsImages);
     disk.restore(backupAt(holder).orElseThrow());
-    machines.kafkaWasReplaced();
+    machines.updateKafkaAccess();
     knowledge.journalWentBack(true);
     disk.powerOn();
   }
