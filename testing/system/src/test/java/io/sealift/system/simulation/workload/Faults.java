@@ -39,6 +39,7 @@ final class Faults implements Feature {
         atSite("has a full disk", (site, begins) -> site.disk().setFull(begins)),
         new Action("Vault is down", this::vaultOutage),
         new Action("a branch is cut off", 2, () -> cutOff(world.anyBranch().machine())),
+        new Action("a link is slow", 2, this::slowLink),
         new Action("a branch is absent for days", this::longAbsence),
         new Action("hours pass", () -> skip(Duration.ofHours(1), Duration.ofHours(30))),
         new Action(
@@ -96,6 +97,15 @@ final class Faults implements Feature {
     return world.fault("Vault is down in " + site, () -> site.setKeyServiceDown(false));
   }
 
+  /** Makes a copy take seconds, so that other faults come in its middle. */
+  private boolean slowLink() {
+    SimulatedMachine machine = world.anyBranch().machine();
+    cluster.network().setLink(machine, Duration.ofMillis(300), 16_000);
+    return world.fault(
+        machine.name() + " has a slow link",
+        () -> cluster.network().setLink(machine, Duration.ofMillis(5), 10_000_000));
+  }
+
   private boolean longAbsence() {
     SimulatedSite site = world.anyBranch();
     var unused = cutOff(site.machine());
@@ -111,6 +121,8 @@ final class Faults implements Feature {
     Duration time = simulation.between(least, most).withNanos(0);
     simulation.note("skip " + time);
     cluster.office().skipIdle(time);
+    cluster.run(Duration.ofSeconds(5)); // The last heartbeats look old after a skip.
+
     return true;
   }
 

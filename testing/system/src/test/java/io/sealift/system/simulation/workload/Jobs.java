@@ -9,9 +9,11 @@ import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobJson;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -20,6 +22,7 @@ final class Jobs implements Feature {
   private final World world;
   private final Requests requests;
   private final Map<TargetId, TargetCopy> ended = new HashMap<>();
+  private final Set<TargetId> abandoned = new HashSet<>();
 
   Jobs(World world, Requests requests) {
     this.world = world;
@@ -75,7 +78,14 @@ final class Jobs implements Feature {
   @Override
   public void heal() throws InterruptedException {
     for (TargetCopy target : targets(any -> true)) {
-      if (target.state() instanceof TargetState.Paused) {
+      if (target.imported()
+          && target.state() instanceof TargetState.Creating
+          && abandoned.contains(target.id())) {
+        // Skipped time restarts the engine, and so the day after which an import ends by itself.
+        var unused = control("cancel", JobApi.CANCEL_JOB, target);
+      } else if (target.imported()) {
+        abandoned.add(target.id());
+      } else if (target.state() instanceof TargetState.Paused) {
         var unused = control("resume", JobApi.RESUME_JOB, target);
       } else if (target.state() instanceof TargetState.Cancelled
           && Version.isCopiedByRule(world.state(), target.id())) {

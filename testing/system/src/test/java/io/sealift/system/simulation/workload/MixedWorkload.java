@@ -116,7 +116,7 @@ final class MixedWorkload {
 
   /** Leaves out the lines about Kafka's records, which would hide the actions. */
   private static String tail(List<String> trace) {
-    List<String> lines = trace.stream().filter(line -> !line.contains("Z sealift.")).toList();
+    List<String> lines = trace.stream().filter(line -> !line.contains(" sealift.")).toList();
     return String.join("\n", lines.subList(Math.max(0, lines.size() - TRACE_LINES), lines.size()));
   }
 

@@ -45,7 +45,9 @@ final class Releases implements Feature {
             4,
             () ->
                 withdraw(
-                    "rollback", VersionApi.ROLLBACK_VERSION, versions().released().findFirst())),
+                    "rollback",
+                    VersionApi.ROLLBACK_VERSION,
+                    versions().released().findFirst().filter(row -> row.number() > 1))),
         new Action(
             "take the pilots back",
             () ->

@@ -66,7 +66,12 @@ final class VersionInvariants implements Feature {
     after = VersionList.of(world.state());
     recordTimes();
     if (!after.equals(before)) {
-      world.simulation().note("versions " + after);
+      after.rows().values().stream()
+          .filter(row -> !before.rows().containsValue(row))
+          .forEach(row -> world.simulation().note("version " + row));
+      before.rows().keySet().stream()
+          .filter(number -> after.row(number).isEmpty())
+          .forEach(number -> world.simulation().note("version %d is deleted".formatted(number)));
       if (before.rule().isPresent() && after.rule().isPresent()) {
         checkChange();
       }
