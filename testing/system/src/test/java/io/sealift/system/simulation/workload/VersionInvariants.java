@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,10 +93,8 @@ final class VersionInvariants implements Feature {
           Objects.requireNonNull(timeByElapsedNanos.floorEntry(elapsed - DETECTION.toNanos()))
               .getValue());
     }
-    after
-        .rows()
-        .headMap(after.latest())
-        .keySet()
+    Stream.of(before, after)
+        .flatMap(list -> list.rows().headMap(after.latest()).keySet().stream())
         .forEach(number -> supersededSince.putIfAbsent(number, now));
     after
         .waiting()
