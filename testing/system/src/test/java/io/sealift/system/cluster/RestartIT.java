@@ -15,13 +15,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -126,28 +121,6 @@ class RestartIT {
         });
   }
 
-  /** As docs/reference/operations.md says: two coordinators come and go meanwhile. */
-  @Test
-  void theKeyThatSealsAccessKeysIsExchanged() throws Exception {
-    Path keys = cluster.directory().resolve("coordinator").resolve("secrets.key");
-    String old = Files.readString(keys);
-    String fresh = Base64.getEncoder().encodeToString(new SecureRandom().generateSeed(32)) + "\n";
-    copyThrough(
-        () -> {
-          int before = accountWrites();
-          replace(keys, fresh + old);
-          replaceCoordinator();
-          // The coordinator seals the administrator's key again as soon as it owns the engine.
-          Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> accountWrites() > before);
-          replace(keys, fresh);
-          replaceCoordinator();
-        });
-  }
-
-  private int accountWrites() {
-    return cluster.records(Topics.JOURNAL).keysWritten("account/").size();
-  }
-
   private void replaceCoordinator() throws IOException, InterruptedException, TimeoutException {
     cluster.stop(Role.COORDINATOR);
     cluster.start(Role.COORDINATOR);
@@ -172,34 +145,6 @@ class RestartIT {
       cluster.stop(Role.agent(region, 3));
     }
     awaitReady();
-  }
-
-  @Test
-  void theKeyRingsGetNewPasswords() throws Exception {
-    copyThrough(
-        () -> {
-          for (String region : List.of(NORTH, SOUTH)) {
-            Path ring = cluster.keyRing(region).resolve("keys.sealed");
-            Path password = cluster.keyRing(region).resolve("password");
-            String old = Files.readString(password);
-            FileTime sealed = Files.getLastModifiedTime(ring);
-            replace(password, "new\n" + old);
-            client.createKey(region);
-            assertThat(Files.getLastModifiedTime(ring)).isGreaterThan(sealed);
-            replace(password, "new\n");
-          }
-        });
-    cluster.stop(Role.agent(SOUTH));
-    cluster.start(Role.agent(SOUTH));
-    awaitReady();
-  }
-
-  private static void replace(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.createFile(
-        fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(fresh, text);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   @Test

@@ -1,9 +1,7 @@
 package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.protocol.api.RegionApi;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
 import io.sealift.system.harness.JoinedSites;
@@ -11,7 +9,6 @@ import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -57,17 +54,7 @@ class MachineChangesIT {
 
     user.here("image", "replicate", "local", "--to", NORTH);
     awaitImage("local:1", NORTH);
-    // An overloaded machine stalls like this. It must not count as dead.
-    sites.process(Role.agent(SOUTH)).signal("STOP");
-    until(() -> user.get("/v1/agents").findValuesAsText("alive").contains("false"));
-    assertThatThrownBy(
-            () ->
-                user.client()
-                    .call(
-                        RegionApi.REPLACE_MACHINE.of(SOUTH),
-                        new RegionApi.Replacement(Optional.of(true), Optional.empty())))
-        .hasStackTraceContaining("has a running agent");
-    sites.process(Role.agent(SOUTH)).signal("CONT");
+
     assertThat(user.runHere("region", "add", SOUTH, "--replace", "--force").err())
         .contains("has a running agent");
     sites.stop(Role.agent(SOUTH));

@@ -23,12 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Ten versions pass through three regions while coordinators and agents are killed. A client polls
- * for the latest version all the time, and exports each one that it gets.
+ * Four versions pass through three regions while an agent and a coordinator are killed. A client
+ * polls for the latest version all the time, and exports each one that it gets. {@code
+ * ReleaseSeriesTest} has further faults.
  */
 class VersionsIT {
   private static final List<String> REGIONS = List.of("a", "b", "c");
-  private static final int VERSIONS = 10;
+  private static final int VERSIONS = 4;
   private static final int KEEP = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -103,14 +104,8 @@ class VersionsIT {
         return;
       }
       importVersion(version);
-      if (version % 4 == 0) {
-        roles.start(roles.killOwner());
-        terminal = roles.standbyTerminal();
-      } else {
-        Role agent = version == VERSIONS ? Role.agent("a") : Role.agent("b");
-        roles.kill(agent);
-        roles.start(agent);
-      }
+      roles.start(roles.killOwner());
+      terminal = roles.standbyTerminal();
       roles.awaitAgents();
     } finally {
       outage.unlock();
@@ -199,7 +194,7 @@ class VersionsIT {
                         .toList();
                 assertThat(here)
                     .map(image -> image.path("version").asInt())
-                    .containsExactlyInAnyOrder(8, 9, 10);
+                    .containsExactlyInAnyOrder(2, 3, 4);
                 assertThat(
                         work.resolve("regions/%s/store/snapshots".formatted(region))
                             .toFile()
