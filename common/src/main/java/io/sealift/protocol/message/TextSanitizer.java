@@ -33,7 +33,13 @@ public final class TextSanitizer {
    * page.
    */
   public static boolean isPrintable(String text) {
-    return !STEERING.matcher(text).find();
+    // Nearly all texts are plain ASCII, and the pattern is slow.
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+        return !STEERING.matcher(text).find(i);
+      }
+    }
+    return true;
   }
 
   /**
@@ -41,7 +47,7 @@ public final class TextSanitizer {
    * question mark.
    */
   public static String printable(String text) {
-    return STEERING.matcher(text).replaceAll("?");
+    return isPrintable(text) ? text : STEERING.matcher(text).replaceAll("?");
   }
 
   /**

@@ -9,6 +9,7 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupSigner;
 import io.sealift.protocol.message.KeyRingDifferences;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ public final class RegionKeyRing {
   private final InstantSource clock;
   private final InstantSource certain;
   private final SecureRandom random;
+
+  // Deriving a public key is slow, and the monitor asks every two seconds. A ring has one signer.
+  private final Map<BackupSigner, String> signers = new ConcurrentHashMap<>();
   private volatile @Nullable ExpectedKeyRing readAfter;
   private volatile boolean isUnwritable;
   private volatile RestoredKeyVersions restored = new RestoredKeyVersions(Map.of());
@@ -137,7 +142,7 @@ public final class RegionKeyRing {
    * @throws KmsException if there is no ring, or no password opens it
    */
   public String backupSigner() throws KmsException {
-    return stored.recent().backupSigner().publicKey();
+    return signers.computeIfAbsent(stored.recent().backupSigner(), BackupSigner::publicKey);
   }
 
   /**
