@@ -4,8 +4,10 @@ import io.sealift.net.kafka.TopicWriter;
 import io.sealift.testing.simulation.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -80,10 +82,13 @@ final class MemoryProducer extends MockProducer<String, byte[]> {
   @Override
   public void sendOffsetsToTransaction(
       Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group) {
-    offsets.forEach(
-        (input, next) -> {
-          var unused = send(MemoryKafka.offsetRecord(input, next.offset()));
-        });
+    // The order of the caller's map differs from one JVM to the next.
+    for (TopicPartition input :
+        offsets.keySet().stream().sorted(Comparator.comparing(TopicPartition::topic)).toList()) {
+      var unused =
+          send(
+              MemoryKafka.offsetRecord(input, Objects.requireNonNull(offsets.get(input)).offset()));
+    }
   }
 
   @Override

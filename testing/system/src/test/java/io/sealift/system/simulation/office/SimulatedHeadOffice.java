@@ -21,6 +21,8 @@ import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.signature.AccessKey;
@@ -38,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -79,9 +82,20 @@ public final class SimulatedHeadOffice {
     try {
       new CertificateDirectory(authorityDirectory(), simulation.now(), Duration.ofDays(365))
           .createAuthority();
+      createSecrets();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The coordinator would draw a random key, which decides how a view is split into pages. */
+  private void createSecrets() throws IOException {
+    byte[] key = new byte[32];
+    operator.random().nextBytes(key);
+    Directories.create(dataDirectory());
+    AtomicFile.createPrivate(
+        new CoordinatorDataDirectory(dataDirectory()).secrets(),
+        Base64.getEncoder().encodeToString(key) + "\n");
   }
 
   /** Changes a setting for all later starts. */
