@@ -1,16 +1,24 @@
 package io.sealift.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.file.Directories;
+import io.sealift.testing.simulation.Simulation;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class SimulatedClusterTest {
   @Test
   void aSiteReturnsAfterEachKindOfEnd() {
@@ -45,6 +53,44 @@ class SimulatedClusterTest {
       assertThat(RegionAbsence.of(state, new RegionId("west")).orElseThrow().seconds(state))
           .isGreaterThan(Duration.ofDays(13).toSeconds());
     }
+  }
+
+  @Test
+  void anErrorInARolesLogFailsTheRun() throws IOException {
+    try (var cluster = new SimulatedCluster(1, "north")) {
+      cluster.start();
+      Directories.delete(cluster.site("north").keyDirectory());
+
+      assertThatThrownBy(() -> cluster.run(Duration.ofMinutes(1)))
+          .hasMessageContaining("key ring is missing");
+    }
+  }
+
+  /** A search runs thousands of clusters in one JVM. A thread that is left keeps its simulation. */
+  @Test
+  void aClosedClusterLeavesNothingBehind() {
+    WeakReference<Simulation> simulation = runAndClose();
+
+    Awaitility.await()
+        .until(
+            () -> {
+              System.gc();
+              return simulation.get() == null;
+            });
+  }
+
+  private static WeakReference<Simulation> runAndClose() {
+    var cluster = new SimulatedCluster(1, "north", "south");
+    try (cluster) {
+      cluster.start();
+      cluster.office().kill();
+      cluster.site("south").kill();
+      cluster.site("south").start();
+      cluster.site("north").pause(true);
+      cluster.run(Duration.ofSeconds(5));
+    }
+    assertThat(cluster.directory()).doesNotExist();
+    return new WeakReference<>(cluster.simulation());
   }
 
   private static List<String> absent(SimulatedCluster cluster) {
