@@ -69,6 +69,8 @@ final class MixedWorkload {
         new Jobs(world, requests),
         hosts,
         new Faults(world),
+        new AccessKeys(world, requests),
+        new Disasters(world),
         new Problems(world));
   }
 
