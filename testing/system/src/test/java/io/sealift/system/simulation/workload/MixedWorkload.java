@@ -152,6 +152,7 @@ final class MixedWorkload {
     }
     world.features.addAll(features());
     cluster.office().observe(batch -> check());
+    cluster.start(); // Waits for the new sites, and for the second coordinator.
     assertThat(builds.publish()).isTrue();
     cluster.await(
         "the first version is imported",
