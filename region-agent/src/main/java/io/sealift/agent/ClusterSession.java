@@ -147,7 +147,7 @@ final class ClusterSession {
             services.runner().running(),
             () -> registration().withSeen(site.hosts().servedPosition()),
             runtime);
-    String machine = AgentIdLock.machine(settings.storeDirectory(), settings.agentId());
+    String machine = AgentIdLock.machine(runtime, settings.storeDirectory(), settings.agentId());
     this.membership =
         new RegionMembership(name, services.sources(), registration().storeStatus(), machine);
   }

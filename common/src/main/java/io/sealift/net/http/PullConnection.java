@@ -24,7 +24,7 @@ public interface PullConnection extends AutoCloseable {
   boolean wasStale();
 
   /**
-   * Sends the {@linkplain #head request line and headers} of one or more requests.
+   * Sends the {@linkplain BlockConnection#head request line and headers} of one or more requests.
    *
    * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
    */

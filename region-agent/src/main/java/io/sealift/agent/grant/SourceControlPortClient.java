@@ -77,7 +77,7 @@ public final class SourceControlPortClient {
    *
    * @param signer signs requests as this agent
    * @param grantKeys the key pair that this agent registered for grants
-   * @param certificate presents the certificate that this agent registered
+   * @param transport presents the certificate that this agent registered
    */
   public SourceControlPortClient(
       RoleRuntime runtime, AgentSigner signer, GrantKeyPair grantKeys, Transport transport) {

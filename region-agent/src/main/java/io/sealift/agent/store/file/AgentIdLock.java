@@ -3,8 +3,8 @@ package io.sealift.agent.store.file;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
-import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.WriteProbe;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,12 +71,12 @@ public final class AgentIdLock implements AutoCloseable {
    * id if the file cannot be examined. A cloned machine gets a different id. Holding the lock
    * proves that any earlier agent with the same machine id has exited.
    */
-  public static String machine(Path root, AgentId agentId) {
+  public static String machine(RoleRuntime runtime, Path root, AgentId agentId) {
     try {
-      return BootId.OWN
+      return runtime.bootId()
           + Files.getAttribute(root.resolve("agents").resolve(agentId + ".lock"), "fileKey");
     } catch (IOException e) {
-      return UUID.randomUUID().toString();
+      return runtime.ids().next();
     }
   }
 

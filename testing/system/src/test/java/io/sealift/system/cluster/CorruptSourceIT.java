@@ -89,44 +89,6 @@ class CorruptSourceIT {
     SegmentFile.harmLastBlock(segment(imageId));
   }
 
-  private JsonNode verify(String imageId) throws Exception {
-    return client.awaitOperationEnd(client.post("/v1/images/%s/verify".formatted(imageId)));
-  }
-
-  @Test
-  void aCorruptBlockFailsItsCopiesByNameAndNobodyElses() throws Exception {
-    String good = client.importImage(NORTH, "good", disk("good"));
-    String bad = client.importImage(NORTH, "bad", disk("bad"));
-    assertThat(verify(bad).path("state").asText()).isEqualTo("SUCCEEDED");
-    harm(bad);
-    ObjectNode request =
-        ClusterClient.withEncrypted(ClusterClient.copy(bad, NORTH, SOUTH), WEST, "");
-
-    // An older version in the target region could stand in for the bad block.
-    String failing = client.submit(request.put("transfer", "full"));
-    String passing = client.submit(ClusterClient.copy(good, NORTH, SOUTH));
-
-    JsonNode failed = client.awaitEnd(failing);
-    assertThat(failed.path("state").asText()).as("%s", failed).isEqualTo("FAILED");
-    for (String region : new String[] {SOUTH, WEST}) {
-      JsonNode failure = ClusterClient.target(failed, region).path("failure");
-      assertThat(failure.path("code").asText()).isEqualTo("SOURCE_CORRUPT");
-      assertThat(failure.path("message").asText())
-          .contains("block %d of segment %d".formatted(BLOCKS - 1, BAD_SEGMENT));
-      assertThat(
-              client.get("/v1/images/" + client.imageOf(failing, region)).path("status").asText())
-          .isEqualTo("CREATE_FAILED");
-    }
-    client.awaitSucceeded(passing);
-    assertExportIsItsDisk(client.imageOf(passing, SOUTH), SOUTH);
-    JsonNode verification = verify(bad);
-    assertThat(verification.path("state").asText()).isEqualTo("FAILED");
-    assertThat(verification.path("failure").toString())
-        .contains("segment " + BAD_SEGMENT)
-        .contains("block");
-    assertThat(verify(good).path("state").asText()).isEqualTo("SUCCEEDED");
-  }
-
   @Test
   void anExportOfACorruptBlockEndsAtOnceAndNamesIt() throws Exception {
     String bad = client.importImage(NORTH, "exported", disk("exported"));
@@ -215,26 +177,6 @@ class CorruptSourceIT {
     }
     assertThat(repairOf("flipped").path("targets").path(0).path("bytesTransferred").asLong())
         .isBetween((long) TestDisk.BLOCK_BYTES, 1L << 20);
-  }
-
-  @Test
-  void twoCopiesWithDifferentBadBlocksRepairEachOther() throws Exception {
-    String first = client.importImage(NORTH, "both", disk("both"));
-    String job = client.submit(ClusterClient.copy(first, NORTH, SOUTH));
-    client.awaitSucceeded(job);
-    String second = client.imageOf(job, SOUTH);
-    SnapshotFiles south = cluster.files(SOUTH, image(second).at("/disks/0/snapshotId").asText());
-    SnapshotFiles north = files(first);
-    harm(first);
-    SegmentFile.harmLastBlock(south.firstSegment());
-
-    for (String id : List.of(first, second)) {
-      client.post("/v1/images/%s/verify".formatted(id));
-    }
-
-    await().atMost(ClusterClient.TIMEOUT).until(() -> !north.exist() && !south.exist());
-    assertExportIsItsDisk(first, NORTH);
-    assertExportIsItsDisk(second, SOUTH);
   }
 
   @Test

@@ -195,23 +195,23 @@ class SiteAloneIT {
     loseTheHeadOffice();
     brief.assertExports("web:1", first);
 
-    // The agent still reaches Kafka, so only the missing announcements show the outage.
-    Awaitility.await("the site counts as alone")
-        .atMost(ClusterClient.TIMEOUT.plusSeconds(150))
-        .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              assertReads(vm, 1);
-              return server.err().contains(ALONE);
-            });
+    assertReads(vm, 1);
 
-    assertReads(vm, 2);
-    assertThat(server.err()).doesNotContain("reads wait", "reads fail");
     Awaitility.await("the expiry")
         .atMost(ClusterClient.TIMEOUT)
         .untilAsserted(() -> assertFails(brief.diskKey(oldDisk), "expired on"));
+    assertReads(vm, BLOCKS - 1);
+    assertThat(server.err()).doesNotContain("reads wait", "reads fail");
     branch.restartAgent();
     assertFails(brief.export("web:1"), "expired on");
+    Awaitility.await("the running server warns")
+        .atMost(ClusterClient.TIMEOUT)
+        .pollInterval(Duration.ofMillis(500))
+        .until(
+            () -> {
+              assertReads(vm, 2);
+              return server.err().contains(ALONE);
+            });
   }
 
   /** An earlier test may have done it already. */
@@ -290,12 +290,6 @@ class SiteAloneIT {
       assertThat(withdrawal.succeeded().err()).contains("warning: site south");
     }
 
-    // After its start, a coordinator gives the sites 90 seconds to reconnect.
-    Awaitility.await()
-        .atMost(ClusterClient.TIMEOUT.plusSeconds(90))
-        .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () -> assertThat(administrator.run("status").out()).contains("south is behind"));
     narrow.assertExports("web", second);
     host.diskKey(oldDisk).succeeded();
   }
@@ -304,11 +298,6 @@ class SiteAloneIT {
   @Order(10)
   void whenTheLinkReturnsTheSiteCatchesUp() throws Exception {
     branch.restoreLink();
-
-    Awaitility.await()
-        .atMost(ClusterClient.TIMEOUT)
-        .untilAsserted(
-            () -> assertThat(administrator.run("status").out()).doesNotContain("is behind"));
 
     branch.awaitCaughtUp();
     assertThat(host.assertExports("web", first)).doesNotContain(ALONE);

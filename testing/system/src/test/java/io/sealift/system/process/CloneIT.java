@@ -79,31 +79,6 @@ class CloneIT {
     }
   }
 
-  @Test
-  void aRebootedCloneReplacesAnOriginalThatIsAwayAndTheOriginalThenYields() throws Exception {
-    SealiftProcess original = startServer();
-    SealiftProcess clone = startClone();
-    original.signal("STOP");
-    until(() -> user.get("/v1/regions").findValuesAsText("contact").contains("RECONNECTING"));
-    assertThat(clone.out()).doesNotContain(WORKS);
-    sites.stop(Role.agent(CLONE));
-    // To the agent, another lock file looks like a reboot. The old one keeps its inode in use.
-    for (Path lock :
-        FileTree.files(sites.directory(CLONE)).filter(f -> f.endsWith("north-1.lock")).toList()) {
-      Files.move(lock, work.resolve("old.lock"));
-    }
-    SealiftProcess restarted = sites.launch(Role.agent(CLONE));
-    until(() -> restarted.out().contains(WORKS));
-    original.signal("CONT");
-
-    assertThat(original.awaitExit()).isNotIn(0, 2, 4);
-    assertThat(original.out() + original.err())
-        .contains("another machine has become agent north-1");
-    importAndExport(2);
-    sites.launch(Role.agent(NORTH));
-    until(() -> status().contains("the first at 127.0.0.2:"));
-  }
-
   private SealiftProcess startServer() throws IOException {
     SealiftProcess agent = sites.launch(Role.agent(NORTH));
     sites.start(Role.KAFKA, Role.COORDINATOR);

@@ -3,15 +3,11 @@ package io.sealift.system.process;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.cluster.FileTree;
 import io.sealift.system.harness.Role;
 import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.log.ExpectedErrors;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,61 +18,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Full disks, on small file systems of their own: needs the right to mount. */
+/** A full disk, on a small file system of its own: needs the right to mount. */
 @ExpectedErrors({"kafka has stopped until its disk has free space", "No space left on device"})
 class FullDiskIT {
-  private static final int IMAGE_MEBIBYTES = 100;
-  private static final int STORE_MEBIBYTES = 80;
-  private static final int FILLED_MEBIBYTES = 70;
   private static final int CLUSTER_MEBIBYTES = 400;
 
   @TempDir Path work;
-
-  @Test
-  void aTargetWithoutSpaceFailsAloneAndLeavesNothing() throws Exception {
-    Path cluster = work.resolve("cluster");
-    Path store = Files.createDirectories(cluster.resolve("regions").resolve("b").resolve("store"));
-    Files.createDirectories(cluster.resolve("regions").resolve("c").resolve("store"));
-    assumeMachine(
-        Shell.exitCode(
-                "mount",
-                "-t",
-                "tmpfs",
-                "-o",
-                "size=" + STORE_MEBIBYTES + "m",
-                "none",
-                store.toString())
-            == 0,
-        "a full disk needs the right to mount a file system");
-    try (TrialCluster running = TrialCluster.open(cluster, work, "a,b,c", "1MiB")) {
-      FileStore disk = Files.getFileStore(store);
-      assertThat(disk.getTotalSpace()).isEqualTo((long) STORE_MEBIBYTES << 20);
-      Terminal terminal = running.terminal();
-      Path image = DiskImages.write(work.resolve("disk.raw"), IMAGE_MEBIBYTES, 6);
-      String imageId =
-          terminal
-              .json("image", "import", "--region", "a", "--name", "large", image.toString())
-              .path("imageId")
-              .asText();
-
-      // There is room when the copy starts, and none soon after.
-      String jobId = copy(terminal, imageId, "midway");
-      running.client().awaitJob(jobId, job -> target(job, "b").path("bytesDone").asLong() > 0);
-      Path filler = store.resolve("filler");
-      Files.write(filler, new byte[(STORE_MEBIBYTES - 12) << 20 >> 1]);
-      assertFailedInB(running, jobId);
-
-      Files.write(filler, new byte[FILLED_MEBIBYTES << 20]);
-      assertFailedInB(running, copy(terminal, imageId, "from-the-start"));
-
-      Awaitility.await("nothing left in b")
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() -> assertThat(segmentFiles(store)).isEmpty());
-      assertThat(terminal.json("image", "list", "--region", "c").path("images")).hasSize(2);
-    } finally {
-      assertThat(Shell.exitCode("umount", "-l", store.toString())).isZero();
-    }
-  }
 
   /** Another program takes the last byte: idle, after a restart, and until there is room again. */
   @Test
@@ -179,45 +126,5 @@ class FullDiskIT {
     Awaitility.await(line)
         .atMost(Duration.ofMinutes(1))
         .until(() -> running.process().err().contains("sealift: " + line));
-  }
-
-  private static String copy(Terminal terminal, String imageId, String name) {
-    return terminal
-        .json(
-            "image",
-            "copy",
-            imageId,
-            "--region",
-            "a",
-            "--to",
-            "b",
-            "--to",
-            "c",
-            "--name",
-            name,
-            "--max-rate",
-            "12MiB")
-        .path("jobId")
-        .asText();
-  }
-
-  private static void assertFailedInB(TrialCluster running, String jobId) {
-    JsonNode job = running.client().awaitEnd(jobId);
-    assertThat(job.path("state").asText()).as(job.toString()).isEqualTo("PARTIALLY_SUCCEEDED");
-    assertThat(target(job, "b").path("state").asText()).isEqualTo("CREATE_FAILED");
-    assertThat(target(job, "b").path("failure").path("code").asText())
-        .isIn("NO_SPACE", "STORE_FAILED");
-    assertThat(target(job, "c").path("state").asText()).isEqualTo("AVAILABLE");
-  }
-
-  private static JsonNode target(JsonNode job, String region) {
-    return ClusterClient.targets(job)
-        .filter(target -> target.path("region").asText().equals(region))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static List<Path> segmentFiles(Path store) {
-    return FileTree.files(store).filter(file -> file.toString().contains(".seg")).toList();
   }
 }

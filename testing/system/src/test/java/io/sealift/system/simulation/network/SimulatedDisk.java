@@ -95,10 +95,14 @@ public final class SimulatedDisk {
 
   /** Changes the byte in the middle of a file, but not the file's time. */
   public void rot(Path real) throws IOException {
+    rot(real, (int) Files.size(real) / 2);
+  }
+
+  public void rot(Path real, int position) throws IOException {
     hasRotted = true;
     FileTime time = Files.getLastModifiedTime(real);
     byte[] bytes = Files.readAllBytes(real);
-    bytes[bytes.length / 2]++;
+    bytes[position]++;
     Files.write(real, bytes);
     Files.setLastModifiedTime(real, time);
   }

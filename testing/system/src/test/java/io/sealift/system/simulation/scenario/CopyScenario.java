@@ -4,18 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
+import io.sealift.security.signature.AccessKey;
 import io.sealift.system.cluster.FileTree;
 import io.sealift.system.simulation.SimulatedCluster;
 import io.sealift.system.simulation.SimulatedImages;
+import io.sealift.system.simulation.network.SiteCalls;
 import io.sealift.system.simulation.office.SimulatedHeadOffice;
 import io.sealift.system.simulation.site.SimulatedSite;
 import java.io.IOException;
@@ -147,5 +151,33 @@ abstract class CopyScenario {
 
   static double gauge(SimulatedSite site, String name) {
     return site.agents().get(0).meters().get(name).gauge().value();
+  }
+
+  AccessKey newKey(KeyPermission allow, Optional<Integer> expiresInSeconds) throws Exception {
+    var request =
+        new AccountApi.AccessKeyRequest(
+            Optional.of(allow),
+            Optional.empty(),
+            Optional.empty(),
+            expiresInSeconds,
+            Optional.empty(),
+            Optional.empty());
+    var made = office.call(AccountApi.CREATE_ACCESS_KEY.of("administrator"), request);
+    return new AccessKey(made.accessKeyId(), made.accessKeySecret());
+  }
+
+  void disable(AccessKey key) throws Exception {
+    office.call(
+        AccountApi.DISABLE_ACCESS_KEY.of("administrator", key.id()),
+        new AccountApi.DisableRequest(Optional.empty()));
+  }
+
+  SiteCalls hostAt(SimulatedSite site) {
+    return new SiteCalls(
+        cluster.network(), cluster.simulation().start(site.machine(), "host"), site.machine());
+  }
+
+  void awaitProblem(String words) {
+    await(words, () -> office.problems().toString().contains(words));
   }
 }

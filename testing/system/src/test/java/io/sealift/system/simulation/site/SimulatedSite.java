@@ -22,12 +22,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A region with its store, its key ring and its real agents. A verb applies to all its agents. */
 public final class SimulatedSite {
@@ -39,7 +41,7 @@ public final class SimulatedSite {
   private final Path directory;
   private final SimulatedDisk disk;
   private final SimulatedDisk keyDisk;
-  private final MemoryShareGroup tasks;
+  private MemoryShareGroup tasks;
   private final MemoryVault vault = new MemoryVault();
   private final Map<String, String> config = new TreeMap<>();
   private final List<SimulatedAgent> agents = new ArrayList<>();
@@ -110,6 +112,28 @@ public final class SimulatedSite {
   /** Adds a stopped agent on a machine of its own. It shares the store and the key ring. */
   public SimulatedAgent addAgent() {
     return install(new SimulatedMachine(region + "-" + (installations + 1)));
+  }
+
+  /**
+   * Copies the site's files to another machine, whose agent then has the same id. The caller must
+   * kill it.
+   */
+  public SimulatedSite cloneTo(SimulatedMachine other) throws IOException {
+    var clone =
+        new SimulatedSite(
+            simulation, broker, network, region, other, directory.resolveSibling(other.name()));
+    clone.tasks = tasks;
+    clone.set("agent.id", agents.get(0).id().value());
+    Directories.delete(clone.directory);
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(
+            file,
+            clone.directory.resolve(directory.relativize(file)),
+            StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    return clone;
   }
 
   private SimulatedAgent install(SimulatedMachine host) {
