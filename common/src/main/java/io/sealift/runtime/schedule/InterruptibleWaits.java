@@ -4,8 +4,6 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 
 /** Blocking wait methods that a {@link StopSignal} or a thread interrupt can cancel. */
@@ -48,25 +46,11 @@ public final class InterruptibleWaits {
     await(time, lock::tryLock, stop);
   }
 
-  /**
-   * Waits for at most {@link StopSignal#CHECK}, and returns whether {@code result} has ended in any
-   * way.
-   */
-  public static boolean endsSoon(Time time, CompletableFuture<?> result)
-      throws InterruptedException {
-    try {
-      var unused = time.get(result, StopSignal.CHECK);
-      return true;
-    } catch (ExecutionException | TimeoutException e) {
-      return result.isDone();
-    }
-  }
-
   /** Waits until {@code result} has ended in any way, or until {@code stop} ends the wait. */
   public static void awaitEnd(Time time, CompletableFuture<?> result, StopSignal stop)
       throws FailureException {
     try {
-      while (!endsSoon(time, result)) {
+      while (!time.awaitDone(result, StopSignal.CHECK)) {
         stop.check();
       }
     } catch (InterruptedException e) {

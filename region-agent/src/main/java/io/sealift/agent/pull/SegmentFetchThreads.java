@@ -5,7 +5,6 @@ import io.sealift.agent.attempt.LinkConnectionScaler;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.telemetry.TraceScope;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +118,7 @@ final class SegmentFetchThreads implements AutoCloseable {
     boolean isInterrupted = false;
     while (!thread.isDone()) {
       try {
-        var unused = InterruptibleWaits.endsSoon(context.runtime(), thread);
+        var unused = context.runtime().awaitDone(thread, StopSignal.CHECK);
       } catch (InterruptedException e) {
         isInterrupted = true;
       }

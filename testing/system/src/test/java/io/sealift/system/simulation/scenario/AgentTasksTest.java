@@ -23,6 +23,7 @@ class AgentTasksTest extends CopyScenario {
   @Test
   void oneSeedGivesTheSameTraceTwice() throws Exception {
     List<String> first = traceOfCopies();
+    closeCluster();
     var second = new AgentTasksTest();
     try {
       assertIterableEquals(first, second.traceOfCopies());
