@@ -29,6 +29,9 @@ import java.util.function.Supplier;
 public final class Operator {
   private static final Duration PROOF_TIMEOUT = Duration.ofSeconds(30);
 
+  /** An agent logs this if its key ring's backup lacks the keys of the last seconds. */
+  private static final String OUTDATED_RING = "key ring is missing or outdated";
+
   final RecoveryKeySafe safe;
   private final SimulatedCluster cluster;
   private final AdministratorCalls office;
@@ -83,6 +86,7 @@ public final class Operator {
         RegionApi.REPLACE_MACHINE.of(site.region()),
         new RegionApi.Replacement(
             Optional.of(true), ring.map(RecoveryKeySafe.KeyRingBackup::ringId)));
+    cluster.expectError(OUTDATED_RING);
     site.wipe();
     knowledge.forget(site.region());
     machines.join(site, ring);
@@ -112,6 +116,9 @@ public final class Operator {
   }
 
   private void powerOff() throws InterruptedException {
+    cluster.expectError(OUTDATED_RING);
+    // An older journal may name a store that was replaced since.
+    cluster.expectError("region agent has lost its store");
     disk.powerOff();
     for (SimulatedSite branch : branches()) {
       knowledge.record(branch);
@@ -211,15 +218,7 @@ public final class Operator {
                 office.call(VersionApi.LOOK_UP_IMAGE, lookup).image().imageId()),
             new ImageApi.ImageRepair(Optional.empty()));
       }
-      case "image delete" ->
-          office.call(
-              VersionApi.DELETE_VERSIONS,
-              new VersionApi.VersionDeletion(
-                  remedy.arguments().get(0),
-                  Optional.empty(),
-                  Optional.empty(),
-                  Optional.empty(),
-                  Optional.of(true)));
+      case "image delete" -> delete(remedy.arguments().get(0));
       default -> {
         return;
       }
@@ -227,6 +226,19 @@ public final class Operator {
     cluster
         .simulation()
         .note("the operator answered %s with %s".formatted(problem.code(), remedy.command()));
+  }
+
+  private void delete(String versionOrId) throws IOException, InterruptedException {
+    if (versionOrId.contains(":")) {
+      office.call(
+          VersionApi.DELETE_VERSIONS,
+          new VersionApi.VersionDeletion(
+              versionOrId, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+    } else {
+      office.call(
+          ImageApi.DELETE_IMAGE.of(versionOrId),
+          new ImageApi.ImageDeletion(Optional.empty(), Optional.empty()));
+    }
   }
 
   /** Restores a key ring from its backup, and gives up the keys that the backup lacks. */

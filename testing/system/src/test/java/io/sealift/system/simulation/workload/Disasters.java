@@ -36,9 +36,9 @@ final class Disasters implements Feature {
   @Override
   public List<Action> actions() {
     return List.of(
-        new Action("replace a branch", this::replaceBranch),
-        new Action("restore the head office", this::restoreHeadOffice),
-        new Action("copy the head office's files, or put them back", 2, this::copyOrPutBack),
+        new Action("replace a branch", 2, this::replaceBranch),
+        new Action("restore the head office", 2, this::restoreHeadOffice),
+        new Action("copy the head office's files, or put them back", 4, this::copyOrPutBack),
         new Action(
             "confirm a restore",
             8,

@@ -166,6 +166,10 @@ final class VersionInvariants implements Feature {
   }
 
   private void checkRollback() {
+    if (after.row(before.latest()).isEmpty()
+        && before.row(before.latest()).orElseThrow().stored().isEmpty()) {
+      return; // The operator has given up a version that all regions have lost.
+    }
     require(withdrawn.contains(before.latest()), "latest goes back only after a user's decision");
     before
         .released()
