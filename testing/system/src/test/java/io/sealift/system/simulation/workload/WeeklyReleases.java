@@ -2,6 +2,7 @@ package io.sealift.system.simulation.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.agent.intake.AgentRegistryUpdater;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.model.RegionId;
@@ -110,7 +111,10 @@ final class WeeklyReleases {
           Math.min(lastWeek, week + cluster.simulation().random().nextInt(2, 7)));
     }
     cluster.run(Duration.ofSeconds(3)); // The hosts report, and remove old templates.
-    cluster.skipIdle(Duration.ofDays(7));
+    cluster.office().skipIdle(Duration.ofDays(7));
+    // Idle seconds cost most of this test's time, so the sites come to rest only once a quarter.
+    // Until the next refresh, an agent takes the skipped week for silence of its sources.
+    cluster.run(week % 13 == 2 ? Duration.ofMinutes(3) : AgentRegistryUpdater.REFRESH);
   }
 
   private void publish(int week) throws IOException, InterruptedException {
@@ -145,8 +149,9 @@ final class WeeklyReleases {
         TIMEOUT);
   }
 
-  private void checkEnd(int weeks) throws IOException, InterruptedException {
+  private void checkEnd(int weeks) {
 
+    cluster.skipIdle(Duration.ofDays(1));
     cluster.await("no problem remains", () -> cluster.office().problems().isEmpty(), TIMEOUT);
     assertThat(versions().rows().keySet()).containsExactly(weeks - 2, weeks - 1, weeks);
     for (SimulatedSite site : cluster.sites()) {
