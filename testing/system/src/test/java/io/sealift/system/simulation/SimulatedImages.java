@@ -79,6 +79,7 @@ public record SimulatedImages(SimulatedCluster cluster) {
   private UploadJson awaitOffer(AccessKey key, String job, int segments)
       throws IOException, InterruptedException {
     boolean unused = cluster.simulation().runUntil(() -> isPrepared(job), Duration.ofSeconds(30));
+    cluster.run(Duration.ofMillis(100)); // The API reads a replica, which follows the journal.
     for (int poll = 0; poll < CONFIRMATION_POLLS; poll++) {
       UploadJson offer = cluster.office().call(key, TransferApi.UPLOAD_IMPORT.of(job));
       if (offer.disks().get(0).sealedSegments().size() >= segments) {
