@@ -80,6 +80,7 @@ public record SimulatedImages(SimulatedCluster cluster) {
       throws IOException, InterruptedException {
     boolean unused = cluster.simulation().runUntil(() -> isPrepared(job), Duration.ofSeconds(30));
     cluster.run(Duration.ofMillis(100)); // The API reads a replica, which follows the journal.
+    cluster.run(Duration.ofMillis(100)); // The API reads the journal a little later.
     for (int poll = 0; poll < CONFIRMATION_POLLS; poll++) {
       UploadJson offer = cluster.office().call(key, TransferApi.UPLOAD_IMPORT.of(job));
       if (offer.disks().get(0).sealedSegments().size() >= segments) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
@@ -78,8 +80,14 @@ final class Builds implements Feature {
             });
     var unused =
         simulation.runUntil(
-            () -> !isImporting(), simulation.between(Duration.ZERO, Duration.ofSeconds(5)));
+            () -> !isImporting() && !isCommitting(),
+            simulation.between(Duration.ZERO, Duration.ofSeconds(5)));
     return true;
+  }
+
+  private boolean isCommitting() {
+    return world.state().all(TargetCopy.class, TargetCopy.KIND).stream()
+        .anyMatch(target -> target.imported() && target.state() instanceof TargetState.Committing);
   }
 
   private boolean isImporting() {

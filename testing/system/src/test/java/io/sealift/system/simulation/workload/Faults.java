@@ -62,6 +62,21 @@ final class Faults implements Feature {
         new Action("a clock is wrong", this::wrongClock));
   }
 
+  /**
+   * Makes one branch receive nothing for this many actions, so that it falls several versions
+   * behind.
+   */
+  void breakBranch(int actions) {
+    SimulatedSite site = world.anyBranch();
+    Consumer<Boolean> fault = simulation.chance(50) ? site.machine()::cutOff : site.disk()::setFull;
+    fault.accept(true);
+    var unused =
+        world.fault(
+            site + (site.machine().isCutOff() ? " stays cut off" : " stays full"),
+            actions,
+            () -> fault.accept(false));
+  }
+
   private Action atSite(String what, BiConsumer<SimulatedSite, Boolean> fault) {
     return new Action(
         "a site " + what,

@@ -55,7 +55,7 @@ final class MixedWorkload {
     this.world = new World(cluster);
     this.requests = new Requests(world);
     this.builds = new Builds(world);
-    this.releases = new Releases(world, requests);
+    this.releases = new Releases(world, requests, builds);
     this.hosts = new Hosts(world, builds);
   }
 
@@ -95,6 +95,9 @@ final class MixedWorkload {
     List<Action> all =
         world.features.stream().flatMap(feature -> feature.actions().stream()).toList();
     List<Action> swarm = swarm(all);
+    if (simulation.chance(40)) {
+      new Faults(world).breakBranch(simulation.random().nextInt(ACTIONS / 2, ACTIONS));
+    }
     for (int step = 0; step < ACTIONS; step++) {
       act(swarm);
       pause();
@@ -174,14 +177,15 @@ final class MixedWorkload {
   /** Returns this seed's actions, each as often as its weight says. Every seed imports. */
   private List<Action> swarm(List<Action> all) {
     List<Action> swarm = new ArrayList<>();
-    int percent = simulation.pick(List.of(30, 50, 80));
+    int percent = simulation.pick(List.of(20, 40, 70));
     for (Action action : all) {
-      if (simulation.chance(percent)) {
+      // Frequent actions are left out less often.
+      if (simulation.chance(Math.min(85, percent * action.weight()))) {
         swarm.addAll(
             Collections.nCopies(action.weight() << simulation.random().nextInt(3), action));
       }
     }
-    swarm.addAll(Collections.nCopies(1 + swarm.size() / 5, new Action("import", builds::publish)));
+    swarm.addAll(Collections.nCopies(1 + swarm.size() / 7, new Action("import", builds::publish)));
     return swarm;
   }
 

@@ -20,8 +20,10 @@ final class Releases implements Feature {
   private final World world;
   private final Simulation simulation;
   private final Requests requests;
+  private final Builds builds;
 
-  Releases(World world, Requests requests) {
+  Releases(World world, Requests requests, Builds builds) {
+    this.builds = builds;
     this.world = world;
     this.simulation = world.simulation();
     this.requests = requests;
@@ -38,7 +40,11 @@ final class Releases implements Feature {
                 release(
                     versions().waiting().filter(row -> row.status() == Status.READY).findFirst(),
                     false)),
-        new Action("force a release", 12, () -> release(versions().waiting().findFirst(), true)),
+        new Action(
+            "publish an urgent fix",
+            4,
+            () -> builds.publish() && release(versions().waiting().findFirst(), true)),
+        new Action("force a release", 6, () -> release(versions().waiting().findFirst(), true)),
         new Action("release an old or withdrawn version", () -> release(any(), false)),
         new Action(
             "roll back",
@@ -47,7 +53,10 @@ final class Releases implements Feature {
                 withdraw(
                     "rollback",
                     VersionApi.ROLLBACK_VERSION,
-                    versions().released().findFirst().filter(row -> row.number() > 1))),
+                    versions()
+                        .released()
+                        .findFirst()
+                        .filter(row -> versions().released().count() > 1))),
         new Action(
             "take the pilots back",
             () ->
