@@ -36,6 +36,7 @@ import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.signature.Hashes;
 import io.sealift.security.ticket.TicketSigner;
 import io.sealift.security.ticket.TransferTicket;
@@ -69,7 +70,7 @@ final class FakeCoordinator implements AutoCloseable {
   /** What the tickets of users rest on. */
   static final Set<AccessRight> RIGHTS = Set.of(AccessRight.accessKey("ak-1"));
 
-  final TicketSigner signer = new TicketSigner("k1");
+  final TicketSigner signer = new TicketSigner("k1", SystemRuntime.INSTANCE.monotonic());
 
   /** Whether the next imports may be stored compressed. */
   boolean compressed = true;

@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.time.Instant;
@@ -38,16 +37,7 @@ public final class TicketSigner {
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_KEPT).build();
 
   /**
-   * Creates a signer with a new key pair.
-   *
-   * @param coordinatorId the coordinator that signs; this key pair replaces its previous one
-   */
-  public TicketSigner(String coordinatorId) {
-    this(coordinatorId, SystemRuntime.INSTANCE.monotonic());
-  }
-
-  /**
-   * Creates a signer with a new key pair.
+   * Creates a signer with a new key pair, which replaces this coordinator's previous one.
    *
    * @param clock decides when the signer's tickets expire
    */

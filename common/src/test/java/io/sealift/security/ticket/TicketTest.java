@@ -23,6 +23,7 @@ import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.WrappedKey;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.time.Duration;
@@ -126,8 +127,10 @@ class TicketTest {
   void aTicketForgedUnderAnAnnouncedNameIsRefused() {
     trust(signer);
 
-    refused(new TicketSigner("c1").sign(PULL), "ticket is signed by an unknown key");
-    String forged = new TicketSigner("c1").sign(PULL);
+    refused(
+        new TicketSigner("c1", SystemRuntime.INSTANCE.monotonic()).sign(PULL),
+        "ticket is signed by an unknown key");
+    String forged = new TicketSigner("c1", SystemRuntime.INSTANCE.monotonic()).sign(PULL);
     String named = signer.sign(PULL).split("\\.", 2)[0] + forged.substring(forged.indexOf('.'));
     refused(named, "ticket's signature does not match");
   }

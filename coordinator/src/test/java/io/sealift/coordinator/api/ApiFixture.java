@@ -100,7 +100,7 @@ final class ApiFixture implements AutoCloseable {
   final ProgressAggregator progress = new ProgressAggregator();
   final ClusterCertificates certificates;
   final ClusterBackupService backups;
-  final TicketSigner tickets = new TicketSigner("test");
+  final TicketSigner tickets = new TicketSigner("test", SystemRuntime.INSTANCE.monotonic());
   final SecretSealer sealer;
   final NonceCache nonces = new NonceCache(view);
   final FakeNonceLog nonceLog = new FakeNonceLog();

@@ -119,7 +119,7 @@ class EngineOwnerSessionTest {
     OutboxMessageFactory effects =
         new OutboxMessageFactory(
             new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
-            new TicketSigner("tk-1"),
+            new TicketSigner("tk-1", SystemRuntime.INSTANCE.monotonic()),
             TestSigner.SIGNER,
             new OutboxMessageFactory.Administrator() {
               @Override

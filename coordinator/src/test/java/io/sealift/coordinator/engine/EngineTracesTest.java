@@ -30,6 +30,7 @@ import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.TicketSigner;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +59,7 @@ class EngineTracesTest {
   private final OutboxMessageFactory effects =
       new OutboxMessageFactory(
           new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
-          new TicketSigner("tk-1"),
+          new TicketSigner("tk-1", SystemRuntime.INSTANCE.monotonic()),
           TestSigner.SIGNER,
           new OutboxMessageFactory.Administrator() {
             @Override

@@ -43,7 +43,7 @@ class DirectiveListenerTest {
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
   private final TicketVerifier tickets = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
-  private final TicketSigner signer = new TicketSigner("c1");
+  private final TicketSigner signer = new TicketSigner("c1", SystemRuntime.INSTANCE.monotonic());
   private final String ticket =
       signer.sign(
           new TransferTicket.Download(
@@ -127,7 +127,7 @@ class DirectiveListenerTest {
 
   @Test
   void aKeyThatNobodyAnnouncesAnyMoreIsForgottenWithoutItsTombstone() throws Exception {
-    TicketSigner successor = new TicketSigner("c2");
+    TicketSigner successor = new TicketSigner("c2", SystemRuntime.INSTANCE.monotonic());
     record("ticket-key/c1", signer.announcement());
     for (int i = 0; i < DirectiveMessage.TicketKey.MISSED_ANNOUNCEMENTS; i++) {
       record("ticket-key/c2", successor.announcement());

@@ -15,6 +15,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.TicketSigner;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.ticket.TransferTicket;
@@ -135,7 +136,7 @@ abstract class BlockReceiverContract {
   void aForgedTicketIsRefused() {
     TransferTicket wanted = pull(NORTH, SOUTH, SNAPSHOT, Instant.now().plusSeconds(60));
     String trustedKey = fixture.signer.sign(wanted).split("\\.", -1)[0];
-    String ofAnotherKey = new TicketSigner("k1").sign(wanted);
+    String ofAnotherKey = new TicketSigner("k1", SystemRuntime.INSTANCE.monotonic()).sign(wanted);
     refused(pullWith(ofAnotherKey), "ticket is signed by an unknown key");
     refused(
         pullWith(trustedKey + ofAnotherKey.substring(ofAnotherKey.indexOf('.'))),

@@ -60,7 +60,7 @@ final class TransferFixture implements AutoCloseable {
 
   final Vertx vertx = AgentHttpServer.newVertx();
   final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-  final TicketSigner signer = new TicketSigner("k1");
+  final TicketSigner signer = new TicketSigner("k1", SystemRuntime.INSTANCE.monotonic());
   final TicketVerifier verifier = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
   final AgentRegistry agents = new AgentRegistry();
   final AgentSigner puller = new AgentSigner(new AgentId("puller"), verifier);

@@ -29,6 +29,7 @@ import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.ticket.TextSigner;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class BrokerlessEngine {
   long records;
 
   private final IdSource ids = new RandomIdSource();
-  private final TicketSigner signer = new TicketSigner("bench");
+  private final TicketSigner signer = new TicketSigner("bench", SystemRuntime.INSTANCE.monotonic());
   private final JsonMessageCodec<Entity> entities = JsonMessageCodec.of(Entity.class);
   private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
   private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);

@@ -103,7 +103,7 @@ record TestEngine(TopicReader reader, DecisionEngine engine) implements AutoClos
             authenticator,
             new OutboxMessageFactory(
                 new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
-                new TicketSigner("tk" + ids.next()),
+                new TicketSigner("tk" + ids.next(), SystemRuntime.INSTANCE.monotonic()),
                 TestSigner.SIGNER,
                 ADMINISTRATOR),
             new EngineEnvironment(

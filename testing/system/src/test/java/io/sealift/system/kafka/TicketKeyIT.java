@@ -165,15 +165,15 @@ class TicketKeyIT {
 
   @Test
   void aRestartWithdrawsTheOldKeyAndForgedOnesAndARemovedRecordItsKey() throws Exception {
-    TicketSigner forged = new TicketSigner("forged");
+    TicketSigner forged = new TicketSigner("forged", SystemRuntime.INSTANCE.monotonic());
     DirectiveMessage.TicketKey announcement = forged.announcement();
     write(announcement.key(), JsonMessageCodec.of(DirectiveMessage.class).encode(announcement));
     awaitAccepted(forged, true);
-    TicketSigner old = new TicketSigner("coordinator-1");
+    TicketSigner old = new TicketSigner("coordinator-1", SystemRuntime.INSTANCE.monotonic());
     coordinator(old).close();
     awaitAccepted(old, true);
 
-    TicketSigner restarted = new TicketSigner("coordinator-1");
+    TicketSigner restarted = new TicketSigner("coordinator-1", SystemRuntime.INSTANCE.monotonic());
     try (TicketKeyAnnouncer running = coordinator(restarted)) {
       assertThat(running).isNotNull();
       awaitAccepted(restarted, true);
