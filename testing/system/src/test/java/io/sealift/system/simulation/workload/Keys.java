@@ -45,6 +45,7 @@ final class Keys implements Feature {
                 new KeyApi.NewKey(region, Optional.empty(), Optional.empty(), Optional.empty()))
             .flatMap(OperationAccepted::keyId);
     return key.isPresent()
+        && VersionList.of(world.state()).rule().isPresent()
         && world
             .simulation()
             .runUntil(() -> world.state().key(key.get()).isPresent(), Duration.ofSeconds(5))

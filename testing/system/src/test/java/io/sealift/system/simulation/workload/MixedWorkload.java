@@ -190,7 +190,7 @@ final class MixedWorkload {
   }
 
   private void act(List<Action> swarm) throws IOException, InterruptedException {
-    for (int tries = 0; tries < 3; tries++) {
+    for (int tries = 0; tries < 4; tries++) {
       Action action = simulation.pick(swarm);
       if (action.step().run()) {
         world.happened(action.name());

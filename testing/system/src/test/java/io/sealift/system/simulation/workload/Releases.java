@@ -34,6 +34,8 @@ final class Releases implements Feature {
     return List.of(
         new Action("change the rule", this::changeRule),
         new Action(
+            "set a forgotten rule again", 6, () -> versions().rule().isEmpty() && changeRule()),
+        new Action(
             "release",
             4,
             () ->
