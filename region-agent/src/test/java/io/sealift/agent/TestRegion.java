@@ -102,12 +102,7 @@ final class TestRegion implements AutoCloseable {
             kms, reporter, new HostApiHandler(access, kms, audit, telemetry.registry()));
     this.services =
         new AgentServices(
-            settings,
-            AgentEnvironment.system(settings, telemetry),
-            store,
-            parts,
-            telemetry,
-            Optional::empty);
+            settings, environment(settings), store, parts, telemetry, Optional::empty);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -199,5 +194,15 @@ final class TestRegion implements AutoCloseable {
     services.close();
     audit.close();
     telemetry.close();
+  }
+
+  /**
+   * The environment tags its registry with the region, and these tests read metrics without that
+   * tag.
+   */
+  private static AgentEnvironment environment(RegionAgentSettings settings) {
+    try (var unread = new RoleMetricsRegistry()) {
+      return AgentEnvironment.system(settings, unread);
+    }
   }
 }
