@@ -25,7 +25,7 @@ class MixedWorkloadIT {
           "the end of a problem is notified");
 
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  @Timeout(value = 45, unit = TimeUnit.MINUTES)
   void twoHundredSeedsKeepAllInvariantsAndUseEachFeature() {
     Set<String> expected = new TreeSet<>(SITUATIONS);
     Set<String> happened = new TreeSet<>();

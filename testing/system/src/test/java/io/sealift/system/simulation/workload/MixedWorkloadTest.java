@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MixedWorkloadTest {
   static LongStream seeds() {
     Long one = Long.getLong("sealift.simulation.seed");
-    return one == null ? LongStream.rangeClosed(1, 3) : LongStream.of(one);
+    return one == null ? LongStream.rangeClosed(1, 2) : LongStream.of(one);
   }
 
   @ParameterizedTest

@@ -9,9 +9,11 @@ import io.sealift.protocol.message.StrictJson;
 import io.sealift.system.simulation.workload.VersionList.Row;
 import io.sealift.testing.simulation.Simulation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -21,6 +23,8 @@ final class Releases implements Feature {
   private final Simulation simulation;
   private final Requests requests;
   private final Builds builds;
+  private final Set<Integer> withdrawn = new HashSet<>();
+  private final Set<Integer> withdrawnBeforeRestore = new HashSet<>();
 
   Releases(World world, Requests requests, Builds builds) {
     this.builds = builds;
@@ -124,18 +128,23 @@ final class Releases implements Feature {
   }
 
   private boolean release(Optional<Row> version, boolean force) throws InterruptedException {
-    // A later rollback may skip the version.
+    // A later rollback may skip the version, and a site may prove a forgotten withdrawal.
     return change(
         force ? "release --force" : "release",
         VersionApi.RELEASE_VERSION,
         version,
         "status",
-        row -> row.status() == Status.RELEASED || row.status() == Status.SKIPPED);
+        row ->
+            row.status() == Status.RELEASED
+                || row.status() == Status.SKIPPED
+                || (row.status() == Status.WITHDRAWN
+                    && withdrawnBeforeRestore.contains(row.number())));
   }
 
   private boolean withdraw(
       String verb, ApiRoute<VersionApi.VersionChange, NameJson> route, Optional<Row> version)
       throws InterruptedException {
+    version.ifPresent(row -> withdrawn.add(row.number()));
     return change(verb, route, version, "status", row -> row.status() == Status.WITHDRAWN);
   }
 
@@ -169,6 +178,11 @@ final class Releases implements Feature {
             route,
             new VersionApi.VersionChange(name, Optional.of(verb.endsWith("--force"))))
         .isPresent();
+  }
+
+  @Override
+  public void stateWasRestored() {
+    withdrawnBeforeRestore.addAll(withdrawn);
   }
 
   @Override

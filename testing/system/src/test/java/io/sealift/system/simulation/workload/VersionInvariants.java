@@ -105,8 +105,11 @@ final class VersionInvariants implements Feature {
   private void checkChange() {
     for (Row row : after.rows().values()) {
       if (row.status() == Status.WITHDRAWN && withdrawn.add(row.number())) {
+        // An image that returns after its number was used again gets a new number, and is
+        // withdrawn.
+        boolean isRenumbered = wasRestored && before.row(row.number()).isEmpty();
         require(
-            isAsked("rollback", row.number()) || isAsked("withdraw", row.number()),
+            isRenumbered || isAsked("rollback", row.number()) || isAsked("withdraw", row.number()),
             "only a user withdraws a version");
       }
     }
