@@ -7,6 +7,7 @@ import io.sealift.system.simulation.site.SimulatedSite;
 import io.sealift.testing.simulation.SimulatedMachine;
 import io.sealift.testing.simulation.Simulation;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -133,7 +134,7 @@ final class Faults implements Feature {
     if (!cluster.office().isReady()) {
       return false;
     }
-    Duration time = simulation.between(least, most).withNanos(0);
+    Duration time = simulation.between(least, most).truncatedTo(ChronoUnit.SECONDS);
     simulation.note("skip " + time);
     cluster.office().skipIdle(time);
     cluster.run(Duration.ofSeconds(5)); // The last heartbeats look old after a skip.

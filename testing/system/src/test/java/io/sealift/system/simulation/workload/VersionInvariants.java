@@ -73,6 +73,7 @@ final class VersionInvariants implements Feature {
       before.rows().keySet().stream()
           .filter(number -> after.row(number).isEmpty())
           .forEach(number -> world.simulation().note("version %d is deleted".formatted(number)));
+      checkWithdrawals();
       if (before.rule().isPresent() && after.rule().isPresent()) {
         checkChange();
       }
@@ -102,7 +103,7 @@ final class VersionInvariants implements Feature {
         .forEach(row -> readySince.putIfAbsent(row.number(), now));
   }
 
-  private void checkChange() {
+  private void checkWithdrawals() {
     for (Row row : after.rows().values()) {
       if (row.status() == Status.WITHDRAWN && withdrawn.add(row.number())) {
         // An image that returns after its number was used again gets a new number, and is
@@ -113,6 +114,9 @@ final class VersionInvariants implements Feature {
             "only a user withdraws a version");
       }
     }
+  }
+
+  private void checkChange() {
     if (after.latest() > before.latest()) {
       checkRelease(after.latest());
     } else if (after.latest() < before.latest()) {
