@@ -8,11 +8,15 @@ import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
+import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
+import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Unwraps data keys with a ring's file, whatever the states of its keys are. It never writes. */
 public record KeyRingReader(KeyRingLocator place) implements KeyWrapper {
@@ -44,5 +48,13 @@ public record KeyRingReader(KeyRingLocator place) implements KeyWrapper {
         .map(DataKey::takeOwnershipOf)
         .orElseThrow(
             () -> new KmsException(FailureCode.KEY_NOT_FOUND, "another key has wrapped it"));
+  }
+
+  /** Returns the state of each key in the ring's file. */
+  public Map<KeyId, KeyState> states() throws KmsException {
+    return new PersistentKeyRing(place, new SecureRandom())
+        .read().keys().stream()
+            .map(KeyRing.Entry::key)
+            .collect(Collectors.toMap(LocalKey::keyId, LocalKey::state));
   }
 }

@@ -133,10 +133,15 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
   /** Uploads the segments that the import of one disk still lacks. */
   public UploadComplete upload(UploadJson offer, byte[] content)
       throws IOException, InterruptedException {
-    UploadDiskJson target = offer.disks().get(0);
+    return new UploadComplete(List.of(upload(offer.disks().get(0), new ByteArrayFile(content))));
+  }
+
+  /** Uploads the segments that one of an import's disks still lacks. */
+  public UploadedDisk upload(UploadDiskJson target, FileDisk.SparseFile content)
+      throws IOException, InterruptedException {
     List<Integer> sealed = target.sealedSegments().stream().map(SegmentFileName::segment).toList();
     List<Integer> withData = new ArrayList<>();
-    try (var disk = new FileDisk(new ByteArrayFile(content), target.geometry())) {
+    try (var disk = new FileDisk(content, target.geometry())) {
       for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
         var sender = new SegmentSender(disk, disk.hashes(segment), Optional.empty());
         if (sender.hashes().blocks().isEmpty()) {
@@ -153,7 +158,7 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
     } catch (FailureException e) {
       throw failure(e);
     }
-    return new UploadComplete(List.of(new UploadedDisk(target.snapshotId(), withData)));
+    return new UploadedDisk(target.snapshotId(), withData);
   }
 
   private void transfer(String path, String ticket, Transfer work)

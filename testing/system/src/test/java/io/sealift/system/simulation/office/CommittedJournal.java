@@ -61,11 +61,17 @@ final class CommittedJournal {
     return written;
   }
 
-  /** Commits a record in the name of the last owner, which must be fenced. */
-  void put(Entity entity) {
-    var record = new ProducerRecord<>(Topics.JOURNAL, entity.key(), JournalCodec.encode(entity));
-    record.headers().add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(fence.current()));
-    var unused = commit(List.of(record));
+  /** Commits records in the name of the last owner, which must be fenced. */
+  void put(List<? extends Entity> entities) {
+    var records =
+        entities.stream()
+            .map(
+                entity ->
+                    new ProducerRecord<>(Topics.JOURNAL, entity.key(), JournalCodec.encode(entity)))
+            .toList();
+    byte[] writer = JournalCodec.encode(fence.current());
+    records.forEach(record -> record.headers().add(JournalCodec.GENERATION_HEADER, writer));
+    var unused = commit(records);
   }
 
   private Map<String, Optional<Entity>> readNewRecords() {

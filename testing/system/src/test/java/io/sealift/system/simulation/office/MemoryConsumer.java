@@ -36,6 +36,8 @@ final class MemoryConsumer extends MockConsumer<String, byte[]> {
    */
   private static final Duration EMPTY_POLL = Duration.ofMillis(500);
 
+  private static final int MAX_POLL_RECORDS = 500;
+
   final String instanceId;
   private final MemoryKafka kafka;
   private final MemoryBroker broker;
@@ -65,6 +67,23 @@ final class MemoryConsumer extends MockConsumer<String, byte[]> {
       this.partition = partition;
     }
 
+    List<ConsumerRecord<String, byte[]>> fetch(int limit) {
+      String topic = partition.topic();
+      var records = broker.read(topic, offset > broker.end(topic) ? 0 : offset);
+      fetchable.remove(this);
+      if (records.size() > limit) {
+        offset = records.get(limit).offset();
+        fetchable.add(this);
+      } else {
+        offset = broker.end(topic);
+        broker.afterNextChange(topic, this);
+      }
+      return records.stream()
+          .limit(limit)
+          .filter(record -> listener == null || !kafka.isInputLost.test(record))
+          .toList();
+    }
+
     @Override
     public void run() {
       if (equals(assigned.get(partition))) {
@@ -86,16 +105,16 @@ final class MemoryConsumer extends MockConsumer<String, byte[]> {
       return ConsumerRecords.empty();
     }
     Map<TopicPartition, List<ConsumerRecord<String, byte[]>>> fetched = new LinkedHashMap<>();
-    for (Cursor cursor : fetchable) {
-      String topic = cursor.partition.topic();
-      var records = broker.read(topic, cursor.offset > broker.end(topic) ? 0 : cursor.offset);
+    boolean isSingle = listener != null && kafka.pollsSingleInputs;
+    for (Cursor cursor : List.copyOf(fetchable)) {
+      var records = cursor.fetch(isSingle ? 1 : MAX_POLL_RECORDS);
       if (!records.isEmpty()) {
         fetched.put(cursor.partition, records);
+        if (isSingle) {
+          break;
+        }
       }
-      cursor.offset = broker.end(topic);
-      broker.afterNextChange(topic, cursor);
     }
-    fetchable.clear();
     return new ConsumerRecords<>(fetched, Map.of());
   }
 

@@ -2,6 +2,7 @@ package io.sealift.system.simulation.office;
 
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.http.DirectRestCalls;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.testing.simulation.SimulatedMachine;
 import io.sealift.testing.simulation.SimulatedProcess;
 import java.io.IOException;
@@ -142,5 +143,9 @@ public final class SimulatedCoordinator {
 
   DirectRestCalls calls() {
     return Objects.requireNonNull(environment).calls();
+  }
+
+  ClusterState engineState() {
+    return Objects.requireNonNull(environment).engineState();
   }
 }

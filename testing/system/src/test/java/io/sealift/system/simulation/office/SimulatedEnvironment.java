@@ -7,9 +7,11 @@ import io.sealift.coordinator.CoordinatorEnvironment;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.api.RestApi;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
+import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.http.DirectRestCalls;
 import io.sealift.coordinator.problem.WebhookClient;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.KafkaHealth;
@@ -46,6 +48,7 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
   private final WebhookClient.Transport webhooks;
   private final Map<String, Integer> epochs = new HashMap<>();
   private int failedChecks;
+  private @Nullable JournalFollower journal;
   private @Nullable DirectRestCalls calls;
 
   SimulatedEnvironment(
@@ -89,6 +92,7 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
 
   @Override
   public TopicSubscription readJournal(KafkaHealth health, RecordHandler handler) {
+    journal = (JournalFollower) handler;
     return broker.clients(process).read(Topics.JOURNAL, handler);
   }
 
@@ -129,5 +133,9 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
 
   DirectRestCalls calls() {
     return Objects.requireNonNull(calls, "the coordinator does not serve yet");
+  }
+
+  ClusterState engineState() {
+    return Objects.requireNonNull(journal).read(state -> state);
   }
 }

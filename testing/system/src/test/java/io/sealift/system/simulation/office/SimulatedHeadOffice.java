@@ -52,8 +52,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Real coordinators that share one data directory. The first runs on the broker's machine. */
 public final class SimulatedHeadOffice {
@@ -165,6 +167,33 @@ public final class SimulatedHeadOffice {
     kafka.setCommitFaultPercent(percent);
   }
 
+  /** Hides the matching input records from the engine. */
+  public void loseInputs(Predicate<ConsumerRecord<String, byte[]>> isLost) {
+    kafka.isInputLost = isLost;
+  }
+
+  /** Lets each poll of the engine return one record, so that a check knows the cause of a batch. */
+  public void pollSingleInputs() {
+    kafka.pollsSingleInputs = true;
+  }
+
+  /** Writes entities that no command can create, and lets the engine be claimed again. */
+  public void put(List<? extends Entity> entities) {
+    int unused = kafka.fence();
+    kafka.rebalance();
+    kafka.journal.put(entities);
+  }
+
+  /** For an observer: the state in the memory of the engine that commits the batch. */
+  public Optional<ClusterState> committingState() {
+    return coordinators.stream()
+        .filter(
+            one ->
+                one.isRunning() && simulation.currentProcess().equals(Optional.of(one.process())))
+        .map(SimulatedCoordinator::engineState)
+        .findFirst();
+  }
+
   /** Takes the engine from its owner. Any coordinator may claim it next. */
   public void failOver() {
     kafka.rebalance();
@@ -184,8 +213,6 @@ public final class SimulatedHeadOffice {
     ClockReading.of(state())
         .ifPresent(
             last -> {
-              int unused = kafka.fence();
-              kafka.rebalance();
               String owner =
                   state().find(EngineClaim.class, EngineClaim.KEY).orElseThrow().coordinatorId();
               Instant now =
@@ -196,11 +223,12 @@ public final class SimulatedHeadOffice {
                       .orElse(operator)
                       .instant();
               Duration passed = Duration.between(last.wallClock(), now);
-              kafka.journal.put(
-                  ClockReading.next(
-                      state(),
-                      last.engineTime().plus(Collections.max(List.of(passed, time))),
-                      now));
+              put(
+                  List.of(
+                      ClockReading.next(
+                          state(),
+                          last.engineTime().plus(Collections.max(List.of(passed, time))),
+                          now)));
             });
   }
 

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.CommandMessage;
@@ -18,11 +18,11 @@ import java.util.Optional;
 final class CancelRaces {
   private static final String TOO_LATE = "The image copy has completed.";
 
-  private final Cluster cluster;
+  private final CheckedCluster cluster;
   private final Map<String, TargetCopy> asked = new HashMap<>();
   private int cancelled;
 
-  CancelRaces(Cluster cluster) {
+  CancelRaces(CheckedCluster cluster) {
     this.cluster = cluster;
   }
 
@@ -44,16 +44,17 @@ final class CancelRaces {
             && !target.imported()
             && target.imageId().isPresent()
             && cluster.faulty()
-            && cluster.scheduler.chance(30);
+            && cluster.simulation.chance(30);
     if (wanted) {
       CancelCopy cancel =
           new CancelCopy(target.region().value(), target.imageId().orElseThrow().value());
       String id = "c-" + cluster.ids.next();
-      Cluster.Input input =
-          new Cluster.FromApi(new CommandMessage(id, target.account(), cancel, Optional.empty()));
+      UserRequests.Input input =
+          new UserRequests.FromApi(
+              new CommandMessage(id, target.account(), cancel, Optional.empty()));
       asked.put(id, target);
-      cluster.model.asked(input);
-      cluster.send(input);
+
+      cluster.requests.send(input);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,21 +11,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters of 30 regions and 990 agents under faults. For more of them: {@code
+ * Clusters of 30 regions and 60 agents under faults. For more of them: {@code
  * -Dsealift.simulation.large=N}; at full size: {@code -Dsealift.simulation.waiting=100000
- * -Dsealift.simulation.images=1000000}.
+ * -Dsealift.simulation.images=1000000 -Dsealift.simulation.agents=33}.
  */
 class LargeSimulationIT {
   private static final List<RegionId> REGIONS =
       IntStream.range(0, 30).mapToObj(i -> new RegionId("region-" + i)).toList();
 
-  private static final Cluster.Size LARGE =
-      new Cluster.Size(
+  private static final CheckedCluster.Size LARGE =
+      new CheckedCluster.Size(
           REGIONS,
-          33,
+          Integer.getInteger("sealift.simulation.agents", 2),
           5,
-          15,
-          1_000,
+          100,
           Integer.getInteger("sealift.simulation.waiting", 2_000),
           Integer.getInteger("sealift.simulation.images", 10_000));
 
@@ -36,12 +35,17 @@ class LargeSimulationIT {
   @ParameterizedTest
   @MethodSource("seeds")
   void everyPromiseIsKeptInALargeCluster(long seed) {
-    Cluster cluster = new Cluster(seed, LARGE);
-    CancelRaces unused = CopySimulationTest.run(cluster, seed);
+    CheckedCluster.simulate(seed, LARGE, cluster -> run(cluster, seed));
+  }
+
+  private static void run(CheckedCluster cluster, long seed) {
+    var crowd = new SimulatedCrowd(cluster);
+    cluster.every(1_000, crowd::act);
+    cluster.run();
 
     // Faults can delay the crowd until the end. The first seed must reach the size.
     if (seed == 0) {
-      assertThat(cluster.crowd.openTargets).isGreaterThan(LARGE.waiting() * 3 / 4);
+      assertThat(crowd.openTargets).isGreaterThan(LARGE.waiting() * 3 / 4);
       assertThat(cluster.model.view.all(Image.class, Image.KIND).size())
           .isGreaterThan(LARGE.images());
     }

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static io.sealift.coordinator.TestCommands.submitImport;
 
@@ -8,10 +8,8 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.rules.CreateImageValidator;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
@@ -22,7 +20,7 @@ import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +38,7 @@ final class SimulatedCrowd {
 
   private static final int TARGETS_PER_JOB = 5;
   private static final int JOBS_AT_ONCE = 2_000;
-  private final Cluster cluster;
+  private final CheckedCluster cluster;
   private final int jobs;
   private int made;
   private int copied;
@@ -49,7 +47,7 @@ final class SimulatedCrowd {
   /** The largest number of unfinished targets so far. */
   int openTargets;
 
-  SimulatedCrowd(Cluster cluster) {
+  SimulatedCrowd(CheckedCluster cluster) {
     this.cluster = cluster;
     this.jobs = cluster.size.waiting() / TARGETS_PER_JOB;
     if (jobs > 0) {
@@ -60,7 +58,7 @@ final class SimulatedCrowd {
                   source().value(),
                   "crowd",
                   Optional.empty(),
-                  List.of(TestDigests.disk(1 << 20, "crowd")),
+                  List.of(cluster.model.newDisk()),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
@@ -85,11 +83,11 @@ final class SimulatedCrowd {
   }
 
   private void command(Command command) {
-    Cluster.FromApi input =
-        new Cluster.FromApi(
+    UserRequests.FromApi input =
+        new UserRequests.FromApi(
             new CommandMessage("c-" + cluster.ids.next(), CROWD, command, Optional.empty()));
-    cluster.model.asked(input);
-    cluster.send(input);
+
+    cluster.requests.send(input);
   }
 
   /** Makes images of one disk, and copies each of them to other regions. */
@@ -132,7 +130,7 @@ final class SimulatedCrowd {
 
   /** Adds the further images. They share one disk, and belong to 100 accounts. */
   private void addLibrary(Image model) {
-    Map<String, Optional<Entity>> records = new LinkedHashMap<>();
+    List<Image> images = new ArrayList<>();
     for (int i = 0; i < cluster.size.images(); i++) {
       Image image =
           new Image(
@@ -147,9 +145,9 @@ final class SimulatedCrowd {
               model.source(),
               model.createdAt().plusNanos(i),
               VersionId.unnamed(new AccountId("library-" + i % 100), new ImageId(LIBRARY + i)));
-      records.put(image.key(), Optional.of(image));
+      images.add(image);
     }
-    cluster.restore(records);
+    cluster.office.put(images);
   }
 
   private Optional<Image> imported() {

@@ -1,13 +1,15 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.backup.JournalRestore;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.region.PostRestoreRecords;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -26,24 +28,29 @@ import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.api.AccountRole;
+import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.testing.simulation.Simulation;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -54,45 +61,35 @@ final class Disaster {
   private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
   private static final AccountId ACME = new AccountId("acme");
   private static final AccountId BOLD = new AccountId("bold");
-  private static final Account.StoredAccessKey NEW_KEY =
-      new Account.StoredAccessKey("ak-new", "sealed", true);
 
-  private final Cluster cluster;
-  private final EventScheduler scheduler;
+  private final CheckedCluster cluster;
+  private final Simulation simulation;
   private final ClusterState view;
   private final Map<ImageId, Image> everAvailable = new TreeMap<>();
+  private final List<String> spareKeys = new ArrayList<>();
+  private final ByteArrayOutputStream file = new ByteArrayOutputStream();
   private Map<String, Entity> backup = Map.of();
   private Set<AccessRight> withdrawn = Set.of();
   private final Set<SnapshotId> garbage = new HashSet<>();
   private Set<SnapshotId> doomed = Set.of();
   private int openTargetsThatSucceeded;
 
-  Disaster(Cluster cluster) {
+  Disaster(CheckedCluster cluster) {
     this.cluster = cluster;
-    this.scheduler = cluster.scheduler;
+    this.simulation = cluster.simulation;
     this.view = cluster.model.view;
     cluster.observer = cluster.observer.andThen(this::check);
-    Map<String, Optional<Entity>> accounts = new TreeMap<>();
-    for (AccountId id : List.of(ADMIN, ACME, BOLD)) {
-      Account account =
-          new Account(
-              id,
-              id.equals(ADMIN) ? AccountRole.ADMINISTRATOR : AccountRole.OPERATOR,
-              IntStream.range(0, 4)
-                  .mapToObj(i -> new Account.StoredAccessKey("ak-" + id + i, "sealed", true))
-                  .toList(),
-              scheduler.now());
-      accounts.put(account.key(), Optional.of(account));
+    for (int i = 0; i < 3; i++) {
+      spareKeys.add(cluster.requests.addAccessKey(BOLD));
     }
-    cluster.restore(accounts);
-    int backupAt = scheduler.between(5_000, 55_000);
-    int restoreAt = backupAt + scheduler.between(1_000, 30_000);
-    scheduler.after(backupAt, () -> backup = view.entities());
-    scheduler.after(restoreAt, this::restore);
-    scheduler.after(
-        restoreAt + scheduler.between(1_000, 40_000), () -> scheduler.every(5_000, this::confirm));
-    scheduler.every(2_000, this::changeRights);
-    scheduler.every(10_000, this::enableKeys);
+    int backupAt = cluster.between(5_000, 55_000);
+    int restoreAt = backupAt + cluster.between(1_000, 30_000);
+    cluster.after(backupAt, this::backUp);
+    cluster.after(restoreAt, this::restore);
+    cluster.after(
+        restoreAt + cluster.between(1_000, 40_000), () -> cluster.every(5_000, this::confirm));
+    cluster.every(2_000, this::changeRights);
+    cluster.every(10_000, this::enableKeys);
   }
 
   /** Runs the cluster, and checks that it has lost nothing. */
@@ -118,11 +115,11 @@ final class Disaster {
     if (cluster.model.isRestored()) {
       return;
     }
-    if (scheduler.chance(20)) {
+    if (simulation.chance(20)) {
       cluster.command(
           ADMIN,
           new AccountCommand.ChangeAccessKey(
-              BOLD.value(), "ak-bold" + scheduler.between(1, 3), AccountCommand.KeyChange.DELETE));
+              BOLD.value(), simulation.pick(spareKeys), AccountCommand.KeyChange.DELETE));
     }
     cluster
         .model
@@ -153,8 +150,23 @@ final class Disaster {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
+  private SecretSealer secrets() throws IOException {
+    return SecretSealer.open(
+        new CoordinatorDataDirectory(cluster.office.dataDirectory()).secrets());
+  }
+
+  private void backUp() {
+    cluster.roles.broker().setDown(false);
+    backup = view.entities();
+    try {
+      long unused = cluster.office.journal().backUp(file, EngineGeneration.NONE, secrets());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private void restore() {
-    scheduler.note("an older backup is restored");
+    simulation.note("an older backup is restored");
     // An agent may still hold the task to delete these. They were never available until now.
     doomed = Set.copyOf(garbage);
     withdrawn = accessRights(backup.values());
@@ -166,19 +178,29 @@ final class Disaster {
         openTargetsThatSucceeded++;
       }
     }
-    Map<String, Optional<Entity>> records = new LinkedHashMap<>();
-    view.entities().descendingKeySet().forEach(key -> records.put(key, Optional.empty()));
-    records.keySet().removeAll(backup.keySet());
-    PostRestoreRecords mark = new PostRestoreRecords();
-    backup.forEach(
-        (key, entity) -> {
-          records.put(key, Optional.of(entity));
-          mark.read(key, Optional.of(entity));
-        });
-    records.putAll(mark.records(NEW_KEY, scheduler.now()));
-    records.remove(EngineClaim.KEY);
+    replaceJournal();
+  }
+
+  /**
+   * Keeps all other topics, as {@code restore --replace-journal} does, so old tasks and reports
+   * still arrive.
+   */
+  private void replaceJournal() {
+    EngineGeneration seen =
+        view.find(EngineClaim.class, EngineClaim.KEY).orElseThrow().generation();
+    cluster.office.kill();
+    cluster.roles.broker().setDown(false);
+    cluster.roles.broker().recreate(Topics.JOURNAL);
     cluster.model.restored();
-    cluster.restore(records);
+    view.entities().descendingKeySet().forEach(key -> view.apply(key, null));
+    try {
+      var key = new Account.StoredAccessKey("ak-new", secrets().seal("ak-new", "secret"), true);
+      new JournalRestore("backup", () -> new ByteArrayInputStream(file.toByteArray()))
+          .writeTo(cluster.office.journal(), seen, key, simulation.now());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    cluster.faults.startRoles();
   }
 
   private void confirm() {
@@ -230,8 +252,8 @@ final class Disaster {
   /** A command may be delivered twice. Then its user has asked for the share after the restore. */
   private Set<AccessRight> sharedAgain() {
     Set<AccessRight> shares = new HashSet<>();
-    for (Cluster.Input input : cluster.commands) {
-      if (input instanceof Cluster.FromApi api
+    for (UserRequests.Input input : cluster.requests.sent) {
+      if (input instanceof UserRequests.FromApi api
           && api.message().command() instanceof ShareImage share
           && !share.add().isEmpty()) {
         String outcome = CommandOutcome.key(api.message().commandId());
@@ -258,9 +280,9 @@ final class Disaster {
   }
 
   private boolean wasDeletedByUser(Image image) {
-    return cluster.commands.stream()
-        .filter(Cluster.FromApi.class::isInstance)
-        .map(input -> ((Cluster.FromApi) input).message().command())
+    return cluster.requests.sent.stream()
+        .filter(UserRequests.FromApi.class::isInstance)
+        .map(input -> ((UserRequests.FromApi) input).message().command())
         .anyMatch(
             command ->
                 (command instanceof DeleteImage delete
@@ -271,9 +293,9 @@ final class Disaster {
 
   private void requireKept(Image image) {
     for (SnapshotId disk : image.snapshots()) {
-      assertThat(cluster.region(image.region()).store.directories)
+      assertThat(cluster.files(image.region()).snapshots())
           .as("the files of %s", image)
-          .containsKey(disk);
+          .contains(disk);
       cluster.model.audit.requireWhole(disk);
     }
     assertThat(view.image(image.imageId())).contains(image);

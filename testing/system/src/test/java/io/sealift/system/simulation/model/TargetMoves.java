@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;

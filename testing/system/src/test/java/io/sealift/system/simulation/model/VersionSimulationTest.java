@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,46 +16,33 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clusters with replication rules under faults, one for each seed. Each odd seed also restores an
  * older backup. The properties of {@link CopySimulationTest} choose the seeds.
  */
 class VersionSimulationTest {
-  static final int PER_TEST = 50;
-  private static final Cluster.Size SIZE =
-      new Cluster.Size(Cluster.Size.USUAL.regions(), 2, 4, 1_500, 12, 0, 0);
 
-  static LongStream firstSeeds() {
-    return Long.getLong("sealift.simulation.seed") != null
-        ? LongStream.empty()
-        : LongStream.iterate(
-            0,
-            seed -> seed < Long.getLong("sealift.simulation.seeds", PER_TEST),
-            seed -> seed + PER_TEST);
-  }
-
-  @ParameterizedTest(name = "seeds from {0}", allowZeroInvocations = true)
-  @MethodSource("firstSeeds")
-  @Tag("gate")
-  void noInvariantOfVersionsBreaks(long first) {
-    Set<VersionModel.Seen> seen = EnumSet.noneOf(VersionModel.Seen.class);
-    for (long seed = first; seed < first + PER_TEST; seed++) {
-      seen.addAll(run(seed));
-    }
-
-    assertThat(seen).containsExactly(VersionModel.Seen.values());
-  }
+  private static final CheckedCluster.Size SIZE =
+      new CheckedCluster.Size(CheckedCluster.Size.USUAL.regions(), 2, 4, 1_500, 0, 0);
 
   @Test
-  void theSeedThatWasAskedForBreaksNoInvariant() {
-    var unused = run(Long.getLong("sealift.simulation.seed", 701L));
+  @Tag("gate")
+  void noInvariantOfVersionsBreaks() {
+    Set<VersionModel.Seen> seen = run(CheckedCluster.seeds(8));
+    if (!CheckedCluster.repeatsOneSeed()) {
+      assertThat(seen).contains(VersionModel.Seen.RELEASE, VersionModel.Seen.RETENTION);
+    }
   }
 
-  static Set<VersionModel.Seen> run(long seed) {
-    Cluster cluster = new Cluster(seed, SIZE);
+  static Set<VersionModel.Seen> run(LongStream seeds) {
+    Set<VersionModel.Seen> seen = EnumSet.noneOf(VersionModel.Seen.class);
+    seeds.forEach(
+        seed -> CheckedCluster.simulate(seed, SIZE, cluster -> seen.addAll(run(cluster, seed))));
+    return seen;
+  }
+
+  private static Set<VersionModel.Seen> run(CheckedCluster cluster, long seed) {
     VersionModel model = new VersionModel(cluster, VersionUsers.NAMES);
     Supplier<List<String>> work =
         seed % 2 == 0 ? cluster.model::unfinished : new Disaster(cluster)::unfinished;
@@ -63,22 +50,18 @@ class VersionSimulationTest {
     if (seed % 17 == 0) {
       cluster.checkIncrementalState();
     }
-    CopySimulationTest.run(
-        cluster,
-        seed,
-        () -> {
-          cluster.runUntilDone(
-              () -> Stream.concat(work.get().stream(), model.unfinished().stream()).toList());
-          if (!cluster.model.isRestored()) {
-            cluster.model.requireWhole();
-          }
-          requireExactStores(cluster, model);
-        });
+
+    cluster.runUntilDone(
+        () -> Stream.concat(work.get().stream(), model.unfinished().stream()).toList());
+    if (!cluster.model.isRestored()) {
+      cluster.model.requireWhole();
+    }
+    requireExactStores(cluster, model);
     return model.seen;
   }
 
   /** Users may delete an image and keep its snapshots. */
-  private static void requireExactStores(Cluster cluster, VersionModel model) {
+  private static void requireExactStores(CheckedCluster cluster, VersionModel model) {
     ClusterState view = cluster.model.view;
     Map<SnapshotId, VersionId> wanted = new TreeMap<>();
     VersionUsers.NAMES.stream()

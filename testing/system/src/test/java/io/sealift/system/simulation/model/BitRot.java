@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,17 +14,15 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.ImageId;
-import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.message.SnapshotVerificationRange;
+import io.sealift.testing.simulation.Simulation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -34,24 +32,22 @@ import java.util.stream.Stream;
 final class BitRot {
   private static final Duration LATER = Duration.ofDays(12);
 
-  private final Cluster cluster;
-  private final EventScheduler scheduler;
+  private final CheckedCluster cluster;
+  private final Simulation simulation;
   private final ClusterState view;
   private final Map<ImageId, Image> finished = new HashMap<>();
   private int repairs;
 
-  BitRot(Cluster cluster) {
+  BitRot(CheckedCluster cluster) {
     this.cluster = cluster;
-    this.scheduler = cluster.scheduler;
+    this.simulation = cluster.simulation;
     this.view = cluster.model.view;
     cluster.observer = this::check;
-    Map<String, Optional<Entity>> scrubs = new TreeMap<>();
-    for (RegionId region : cluster.size.regions()) {
-      Scrub scrub = new Scrub(region, 20, 1 << 20, Optional.empty(), Optional.empty());
-      scrubs.put(scrub.key(), Optional.of(scrub));
-    }
-    cluster.restore(scrubs);
-    scheduler.every(3_000, this::flip);
+    cluster.office.put(
+        cluster.size.regions().stream()
+            .map(region -> new Scrub(region, 20, 1 << 20, Optional.empty(), Optional.empty()))
+            .toList());
+    cluster.every(3_000, this::flip);
   }
 
   /** Runs the cluster until all damage is known, and repaired where a healthy copy exists. */
@@ -78,11 +74,11 @@ final class BitRot {
   private void flip() {
     if (!cluster.faulty()) {
       // Wrong clocks have created snapshots in the future, and paused repairs until then.
-      cluster.setClocks(LATER);
+      cluster.faults.setClocks(LATER);
       cluster.model.openTargets().forEach(this::cancelIfStuck);
       return;
     }
-    boolean sparesLastCopy = scheduler.chance(90);
+    boolean sparesLastCopy = simulation.chance(90);
     List<Snapshot> intact =
         snapshots()
             .filter(snapshot -> snapshot.status() == Snapshot.Status.AVAILABLE)
@@ -90,16 +86,10 @@ final class BitRot {
             .filter(snapshot -> !sparesLastCopy || hasHealthyCopy(snapshot))
             .toList();
     if (!intact.isEmpty()) {
-      Snapshot victim = scheduler.pick(intact);
-      scheduler.note("a bit flips in " + victim.snapshotId());
-      SimulatedStore.Directory directory =
-          Objects.requireNonNull(
-              cluster.region(victim.region()).store.directories.get(victim.snapshotId()));
-      directory.files.computeIfPresent(
-          scheduler.pick(directory.manifest.orElseThrow().segments()),
-          (name, file) ->
-              new SimulatedStore.Content(
-                  file.dataKey(), "noise", file.salt(), false, file.writtenAt()));
+      Snapshot victim = simulation.pick(intact);
+      simulation.note("a bit flips in " + victim.snapshotId());
+      SiteFiles files = cluster.files(victim.region());
+      files.damage(victim, simulation.pick(files.manifest(victim.snapshotId()).segments()));
       cluster.model.audit.rotten.add(victim.snapshotId());
     }
   }
@@ -166,7 +156,7 @@ final class BitRot {
             .flatMap(repair -> view.job(repair.jobId()))
             .filter(job -> job.state() == JobState.CANCELLED)
             .flatMap(CopyJob::finishedAt)
-            .filter(scheduler.now().plus(LATER.minusDays(1))::isBefore)
+            .filter(simulation.now().plus(LATER.minusDays(1))::isBefore)
             .isPresent();
     return snapshot.status() == Snapshot.Status.AVAILABLE
         || (hasHealthyCopy(snapshot) && !isPaused);

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static io.sealift.coordinator.TestCommands.submitImport;
 
@@ -13,7 +13,6 @@ import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
@@ -27,6 +26,7 @@ import io.sealift.protocol.api.VersionApi.RuleTarget;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.testing.simulation.Simulation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -43,38 +43,38 @@ final class VersionUsers {
   static final List<ImageNameId> NAMES =
       List.of(new ImageNameId(ACME, "web"), new ImageNameId(new AccountId("bold"), "web"));
 
-  private final Cluster cluster;
-  private final EventScheduler scheduler;
+  private final CheckedCluster cluster;
+  private final Simulation simulation;
   private final ClusterState view;
 
-  VersionUsers(Cluster cluster) {
+  VersionUsers(CheckedCluster cluster) {
     this.cluster = cluster;
-    this.scheduler = cluster.scheduler;
+    this.simulation = cluster.simulation;
     this.view = cluster.model.view;
     NAMES.forEach(this::importVersion);
-    scheduler.every(800, this::act);
-    scheduler.every(20_000, this::unblock);
+    cluster.every(800, this::act);
+    cluster.every(20_000, this::unblock);
   }
 
   private void act() {
     if (!cluster.faulty()) {
       return;
     }
-    ImageNameId id = NAMES.get(scheduler.chance(75) ? 0 : 1);
+    ImageNameId id = NAMES.get(simulation.chance(75) ? 0 : 1);
     NameFacts named = NameFacts.of(view, id);
     named.pilots().forEach(pilot -> report(id, pilot));
-    if (named.rule().isEmpty() && scheduler.chance(40)) {
+    if (named.rule().isEmpty() && simulation.chance(40)) {
       replicate(id);
       return;
     }
-    switch (scheduler.between(0, 24)) {
+    switch (cluster.between(0, 24)) {
       case 0, 1 -> replicate(id);
       case 2 ->
           cluster.command(
               id.account(),
-              scheduler.chance(40)
+              simulation.chance(40)
                   ? new ImageVersionCommand.StopReplication(id.name())
-                  : delete(id.name(), scheduler.chance(20)));
+                  : delete(id.name(), simulation.chance(20)));
       case 3, 4, 5 -> change(named, VersionAction.RELEASE);
       case 6, 7 -> change(named, VersionAction.ROLLBACK);
       case 8 -> change(named, VersionAction.WITHDRAW);
@@ -90,12 +90,13 @@ final class VersionUsers {
 
   /** All agents of a region stop, for longer than the engine waits for them. */
   private void interruptRegion() {
-    int millis = scheduler.between(5_000, 40_000);
-    if (scheduler.chance(40)) {
+    int millis = cluster.between(5_000, 40_000);
+    if (simulation.chance(40)) {
       cluster
-          .region(scheduler.pick(cluster.size.regions()))
-          .agents
-          .forEach(agent -> agent.crash(millis));
+          .roles
+          .site(simulation.pick(cluster.size.regions()))
+          .agents()
+          .forEach(agent -> cluster.faults.crash(agent, millis));
     }
   }
 
@@ -122,23 +123,21 @@ final class VersionUsers {
         submitImport(
             new ImportRequest(
                 "version-" + cluster.ids.next(),
-                (scheduler.chance(80)
+                (simulation.chance(80)
                         ? cluster.size.regions().get(0)
-                        : scheduler.pick(cluster.size.regions()))
+                        : simulation.pick(cluster.size.regions()))
                     .value(),
                 id.name(),
                 Optional.empty(),
-                Collections.nCopies(
-                    scheduler.chance(15) ? 2 : 1,
-                    TestDigests.disk((long) scheduler.between(1, 100) << 20, cluster.ids.next())),
+                Collections.nCopies(simulation.chance(15) ? 2 : 1, cluster.model.newDisk()),
                 Optional.empty(),
-                Optional.of(scheduler.chance(20)),
+                Optional.of(simulation.chance(20)),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                maybe(30, "build " + scheduler.millis()),
+                maybe(30, "build " + cluster.millis()),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -150,11 +149,11 @@ final class VersionUsers {
   }
 
   private <T> Optional<T> maybe(int percent, T value) {
-    return scheduler.chance(percent) ? Optional.of(value) : Optional.empty();
+    return simulation.chance(percent) ? Optional.of(value) : Optional.empty();
   }
 
   private List<RegionId> someRegions(int percent) {
-    return cluster.size.regions().stream().filter(region -> scheduler.chance(percent)).toList();
+    return cluster.size.regions().stream().filter(region -> simulation.chance(percent)).toList();
   }
 
   private void replicate(ImageNameId id) {
@@ -165,9 +164,9 @@ final class VersionUsers {
     List<String> pilots =
         targets.stream()
             .map(RuleTarget::region)
-            .limit(scheduler.chance(30) ? scheduler.between(1, 2) : 0)
+            .limit(simulation.chance(30) ? cluster.between(1, 2) : 0)
             .toList();
-    Optional<Integer> keep = maybe(80, scheduler.between(1, 3));
+    Optional<Integer> keep = maybe(80, cluster.between(1, 3));
     cluster.command(
         id.account(),
         new Replicate(
@@ -181,8 +180,8 @@ final class VersionUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
-                pilots.isEmpty() ? maybe(70, scheduler.chance(25)) : Optional.empty(),
+                Optional.of(simulation.pick(List.of(0L, 0L, 15L))),
+                pilots.isEmpty() ? maybe(70, simulation.chance(25)) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -206,22 +205,22 @@ final class VersionUsers {
 
   private String some(NameFacts named) {
     List<Integer> newest = named.numbers().stream().limit(5).toList();
-    return named.id().name() + ":" + (newest.isEmpty() ? 1 : scheduler.pick(newest));
+    return named.id().name() + ":" + (newest.isEmpty() ? 1 : simulation.pick(newest));
   }
 
   private void change(NameFacts named, VersionAction action) {
     String image =
-        action == VersionAction.ROLLBACK && scheduler.chance(70) ? named.id().name() : some(named);
+        action == VersionAction.ROLLBACK && simulation.chance(70) ? named.id().name() : some(named);
     cluster.command(
         named.id().account(),
         new ImageVersionCommand.ChangeVersion(
-            image, action, action == VersionAction.WITHDRAW && scheduler.chance(25)));
+            image, action, action == VersionAction.WITHDRAW && simulation.chance(25)));
   }
 
   private Command delete(String image, boolean allVersions) {
     return new ImageVersionCommand.DeleteVersions(
         image,
-        maybe(40, scheduler.pick(cluster.size.regions()).value()),
+        maybe(40, simulation.pick(cluster.size.regions()).value()),
         allVersions,
         CatalogCommand.SnapshotRetention.DELETE,
         Optional.empty());
@@ -235,7 +234,7 @@ final class VersionUsers {
 
   private void controlCopies(NameFacts named, Command.Action action, int percent) {
     copies(named)
-        .filter(copy -> scheduler.chance(percent))
+        .filter(copy -> simulation.chance(percent))
         .forEach(copy -> control(named, copy, action));
   }
 
@@ -253,7 +252,7 @@ final class VersionUsers {
         .filter(
             key ->
                 key.state() != KeyState.ENABLED
-                    || cluster.region(key.region()).keys.state(key.keyId()) != KeyState.ENABLED)
+                    || cluster.files(key.region()).keyStates().get(key.keyId()) != KeyState.ENABLED)
         .forEach(
             key ->
                 cluster.command(
@@ -293,12 +292,7 @@ final class VersionUsers {
     return cluster.model.isRestored()
         && target.imported()
         && target.state() instanceof TargetState.Creating
-        && !cluster
-            .region(target.region())
-            .store
-            .directories
-            .keySet()
-            .containsAll(target.snapshots());
+        && !cluster.files(target.region()).snapshots().containsAll(target.snapshots());
   }
 
   private boolean is(Version.Copy copy, JobState state) {
@@ -314,10 +308,10 @@ final class VersionUsers {
     boolean hasOldExpiry =
         named.records().values().stream()
             .flatMap(version -> version.expiredAt().values().stream())
-            .anyMatch(at -> at.isBefore(scheduler.now().plusSeconds(3_600 * 100 + 1)));
+            .anyMatch(at -> at.isBefore(simulation.now().plusSeconds(3_600 * 100 + 1)));
     if (hasOldExpiry
         || copies(named).anyMatch(copy -> copy.tries() > 1 && is(copy, JobState.FAILED))) {
-      cluster.setClocks(ahead);
+      cluster.faults.setClocks(ahead);
       cluster.command(
           named.id().account(),
           new Replicate(

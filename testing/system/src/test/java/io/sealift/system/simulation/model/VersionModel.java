@@ -1,9 +1,9 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
-import io.sealift.coordinator.decision.batch.BatchChanges;
+import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
@@ -15,15 +15,13 @@ import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.message.DiscoveredSnapshot;
-import io.sealift.protocol.message.MessageFormatException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +36,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks the invariants of versions after each decision. Confined to one thread. */
+/**
+ * Checks the invariants of versions after each batch, which has at most one input. Confined to one
+ * thread.
+ */
 final class VersionModel {
   /** Events that the simulation must reach, so that its checks prove something. */
   enum Seen {
@@ -54,21 +55,27 @@ final class VersionModel {
     RELEASE_AFTER_RESTORE
   }
 
-  private final Cluster cluster;
+  private final CheckedCluster cluster;
   private final List<ImageNameId> names;
   private final List<RegionId> regions;
   private final Map<VersionId, DiskDigest> contents = new HashMap<>();
   private final Map<ImageNameId, Integer> highest = new HashMap<>();
   private final Set<SnapshotId> known = new HashSet<>();
   private boolean knowsOfRestore;
+  private List<NameFacts> earlier;
+
+  /** How far the engine's clock was behind at its last command. It can only fall further behind. */
+  private Duration engineLag = Duration.ZERO;
+
   final Set<Seen> seen = EnumSet.noneOf(Seen.class);
 
-  VersionModel(Cluster cluster, List<ImageNameId> names) {
+  VersionModel(CheckedCluster cluster, List<ImageNameId> names) {
     this.cluster = cluster;
     this.names = names;
     this.regions = cluster.size.regions();
-    cluster.decisionCheck = this::around;
-    cluster.observer = cluster.observer.andThen(this::checkNumbers);
+    this.earlier = facts();
+    cluster.office.pollSingleInputs();
+    cluster.observer = cluster.observer.andThen(this::checkBatch).andThen(this::checkNumbers);
   }
 
   private static void require(boolean holds, String fact, Object... about) {
@@ -77,22 +84,32 @@ final class VersionModel {
     }
   }
 
-  private void around(
-      BatchChanges changes, Optional<Command> command, Instant unused, Runnable decision) {
-    // Grace periods count in the engine's time.
-    Instant now = changes.time();
-    ClusterState state = changes.state();
-    BatchChanges.Savepoint start = changes.savepoint();
-    decision.run();
-    if (changes.savepoint().equals(start)) {
-      return;
+  private List<NameFacts> facts() {
+    return names.stream().map(id -> NameFacts.of(cluster.model.view, id)).toList();
+  }
+
+  private void checkBatch(Map<String, Optional<Entity>> records) {
+    ClusterState state = cluster.model.view;
+    List<NameFacts> previous = earlier;
+    earlier = facts();
+    if (cluster.model.isRestored() && !knowsOfRestore) {
+      return; // This batch is the backup.
     }
-    // Most decisions change nothing, so only the others pay for the facts before them.
-    changes.undo(start);
-    List<NameFacts> earlier = names.stream().map(id -> NameFacts.of(state, id)).toList();
-    decision.run();
-    for (NameFacts before : earlier) {
-      NameFacts after = NameFacts.of(state, before.id());
+    Optional<CommandOutcome> outcome =
+        records.values().stream()
+            .flatMap(Optional::stream)
+            .filter(CommandOutcome.class::isInstance)
+            .map(CommandOutcome.class::cast)
+            .findFirst();
+    outcome.ifPresent(last -> engineLag = Duration.between(last.at(), cluster.simulation.now()));
+    Optional<Command> command =
+        outcome
+            .filter(last -> last.refusal().isEmpty())
+            .map(last -> cluster.requests.commandOf(last).command());
+    // Grace periods count in the engine's time.
+    Instant now = cluster.simulation.now().minus(engineLag);
+    for (NameFacts before : previous) {
+      NameFacts after = earlier.get(names.indexOf(before.id()));
       if (!after.equals(before)) {
         checkLatest(state, command, before, after);
         checkImages(state, before, after);
@@ -346,27 +363,17 @@ final class VersionModel {
   Map<SnapshotId, VersionId> inStores() {
     Map<SnapshotId, VersionId> stored = new TreeMap<>();
     for (RegionId region : regions) {
-      cluster
-          .region(region)
-          .store
-          .directories
+      SiteFiles files = cluster.files(region);
+      files.snapshots().stream()
+          .filter(files::isCommitted)
           .forEach(
-              (id, directory) ->
-                  directory
-                      .found
-                      .flatMap(VersionModel::version)
+              id ->
+                  files
+                      .version(id)
                       .filter(version -> names.contains(version.nameId()))
                       .ifPresent(version -> stored.put(id, version)));
     }
     return stored;
-  }
-
-  private static Optional<VersionId> version(DiscoveredSnapshot found) {
-    try {
-      return CatalogEntry.parse(found.catalog()).image().map(CatalogEntry.ImageDetails::version);
-    } catch (MessageFormatException e) {
-      throw new AssertionError(e);
-    }
   }
 
   /** Returns what the rules still have to do, after all faults have ended. */

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static io.sealift.coordinator.TestCommands.submitImport;
 
@@ -13,22 +13,18 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.TestDigests;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.model.TaskId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportRequest;
-import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
-import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.testing.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -38,52 +34,52 @@ final class SimulatedUsers {
   private static final int MAX_REGIONS = 3;
   private static final List<AccountId> ACCOUNTS =
       List.of(new AccountId("acme"), new AccountId("bold"));
-  private final Cluster cluster;
-  private final EventScheduler scheduler;
-  private final List<Cluster.Input> asked = new ArrayList<>();
+  private final CheckedCluster cluster;
+  private final Simulation simulation;
+  private final List<UserRequests.Input> asked = new ArrayList<>();
   private int number;
 
-  SimulatedUsers(Cluster cluster) {
+  SimulatedUsers(CheckedCluster cluster) {
     this.cluster = cluster;
-    this.scheduler = cluster.scheduler;
+    this.simulation = cluster.simulation;
     for (AccountId account : ACCOUNTS) {
       for (int i = 0; i < 3; i++) {
         command(
             account,
             new Command.CreateKey(
-                scheduler.pick(cluster.size.regions()).value(),
+                simulation.pick(cluster.size.regions()).value(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));
         importImage(account);
       }
     }
-    scheduler.every(cluster.size.actMillis(), this::act);
-    scheduler.every(1_000, this::upload);
-    scheduler.every(10_000, this::finish);
+    cluster.every(cluster.size.actMillis(), this::act);
+
+    cluster.every(10_000, this::finish);
   }
 
   private void command(AccountId account, Command command) {
     ask(
-        new Cluster.FromApi(
+        new UserRequests.FromApi(
             new CommandMessage("c-" + cluster.ids.next(), account, command, Optional.empty())));
   }
 
-  private void ask(Cluster.Input input) {
+  private void ask(UserRequests.Input input) {
     asked.add(input);
-    cluster.model.asked(input);
-    cluster.send(input);
+
+    cluster.requests.send(input);
   }
 
   private void act() {
     if (!cluster.faulty()) {
       return;
     }
-    AccountId account = scheduler.pick(ACCOUNTS);
-    switch (scheduler.between(0, 19)) {
+    AccountId account = simulation.pick(ACCOUNTS);
+    switch (cluster.between(0, 19)) {
       case 0 -> importImage(account);
       case 1, 2, 3, 4, 5 -> copy(account);
-      case 6 -> cluster.send(scheduler.pick(asked));
+      case 6 -> cluster.requests.send(simulation.pick(asked));
       case 7 -> askAnew();
       case 8, 9 -> control(account, Command.Action.CANCEL);
       case 10 -> control(account, Command.Action.PAUSE);
@@ -96,7 +92,7 @@ final class SimulatedUsers {
                       command(
                           account,
                           new Command.LimitJob(
-                              job, Optional.of(1L << 20), Optional.of(scheduler.between(0, 9)))));
+                              job, Optional.of(1L << 20), Optional.of(cluster.between(0, 9)))));
       case 16 ->
           image(account)
               .ifPresent(
@@ -106,7 +102,7 @@ final class SimulatedUsers {
                           new DeleteImage(
                               Optional.empty(),
                               image.imageId().value(),
-                              scheduler.pick(List.of(SnapshotRetention.values())))));
+                              simulation.pick(List.of(SnapshotRetention.values())))));
       case 17 ->
           snapshot(account)
               .ifPresent(s -> command(account, new DeleteSnapshot(s.snapshotId().value())));
@@ -118,7 +114,7 @@ final class SimulatedUsers {
                           account,
                           new Command.ChangeKey(
                               key.description().keyId().value(),
-                              scheduler.pick(
+                              simulation.pick(
                                   List.of(KeyAction.DISABLE, KeyAction.ENABLE, KeyAction.ENABLE)),
                               Optional.empty())));
       default -> spoilOlderVersion();
@@ -139,7 +135,7 @@ final class SimulatedUsers {
             .toList())
         .ifPresent(
             older -> {
-              if (scheduler.chance(50)) {
+              if (simulation.chance(50)) {
                 deleteImageOf(older);
               } else {
                 command(
@@ -164,11 +160,11 @@ final class SimulatedUsers {
 
   /** Sends a request again, with a new command or through the other interface. */
   private void askAnew() {
-    if (scheduler.pick(asked) instanceof Cluster.FromApi api
+    if (simulation.pick(asked) instanceof UserRequests.FromApi api
         && api.message().command() instanceof Command.SubmitCopy submit) {
       CopyRequest request = submit.request();
-      if (scheduler.chance(40)) {
-        ask(new Cluster.FromKafka(api.message().account(), request));
+      if (simulation.chance(40)) {
+        ask(new UserRequests.FromKafka(api.message().account(), request));
       } else {
         command(api.message().account(), submit);
       }
@@ -177,11 +173,11 @@ final class SimulatedUsers {
 
   private void importImage(AccountId account) {
     List<ImportRequest.Disk> disks = new ArrayList<>();
-    for (int i = scheduler.between(1, 2); i > 0; i--) {
-      disks.add(TestDigests.disk((long) scheduler.between(1, 200) << 20, cluster.ids.next()));
+    for (int i = cluster.between(1, 2); i > 0; i--) {
+      disks.add(cluster.model.newDisk());
     }
-    boolean encrypt = scheduler.chance(30);
-    RegionId region = scheduler.pick(cluster.size.regions());
+    boolean encrypt = simulation.chance(30);
+    RegionId region = simulation.pick(cluster.size.regions());
     command(
         account,
         submitImport(
@@ -196,7 +192,7 @@ final class SimulatedUsers {
                 encrypt ? key(account, region) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                scheduler.chance(40) ? base(region) : Optional.empty(),
+                simulation.chance(40) ? base(region) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -211,22 +207,22 @@ final class SimulatedUsers {
 
   private String token() {
     // Sometimes a user reuses an old token for another request.
-    return "token-" + (scheduler.chance(95) ? ++number : scheduler.between(1, number + 1));
+    return "token-" + (simulation.chance(95) ? ++number : cluster.between(1, number + 1));
   }
 
   private void copy(AccountId account) {
     Optional<Image> image = image(account);
-    Optional<Snapshot> snapshot = scheduler.chance(15) ? snapshot(account) : Optional.empty();
+    Optional<Snapshot> snapshot = simulation.chance(15) ? snapshot(account) : Optional.empty();
     if (image.isEmpty()) {
       return;
     }
     RegionId source = snapshot.map(Snapshot::region).orElse(image.get().region());
     List<CopyTargetRequest> targets = new ArrayList<>();
     for (RegionId region : someRegions()) {
-      if (scheduler.chance(60)) {
-        boolean encrypt = scheduler.chance(region.equals(source) ? 95 : 40);
+      if (simulation.chance(60)) {
+        boolean encrypt = simulation.chance(region.equals(source) ? 95 : 40);
         Optional<String> key =
-            encrypt && scheduler.chance(60) ? key(account, region) : Optional.empty();
+            encrypt && simulation.chance(60) ? key(account, region) : Optional.empty();
         targets.add(
             new CopyTargetRequest(
                 region.value(),
@@ -237,7 +233,7 @@ final class SimulatedUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                scheduler.chance(15) ? base(region) : Optional.empty()));
+                simulation.chance(15) ? base(region) : Optional.empty()));
       }
     }
     CopyRequest request =
@@ -247,12 +243,12 @@ final class SimulatedUsers {
             snapshot.isPresent() ? Optional.empty() : Optional.of(image.get().imageId().value()),
             snapshot.map(found -> found.snapshotId().value()),
             targets,
-            Optional.of(scheduler.between(0, 9)),
-            scheduler.chance(20) ? Optional.of(1L << 20) : Optional.empty(),
+            Optional.of(cluster.between(0, 9)),
+            simulation.chance(20) ? Optional.of(1L << 20) : Optional.empty(),
             Optional.empty(),
-            scheduler.chance(10) ? Optional.of("full") : Optional.empty());
-    if (scheduler.chance(25)) {
-      ask(new Cluster.FromKafka(account, request));
+            simulation.chance(10) ? Optional.of("full") : Optional.empty());
+    if (simulation.chance(25)) {
+      ask(new UserRequests.FromKafka(account, request));
     } else {
       command(account, new Command.SubmitCopy(request));
     }
@@ -261,7 +257,7 @@ final class SimulatedUsers {
   /** No more regions than a request may name. */
   private List<RegionId> someRegions() {
     List<RegionId> all = cluster.size.regions();
-    int first = all.size() <= MAX_REGIONS ? 0 : scheduler.between(0, all.size() - MAX_REGIONS);
+    int first = all.size() <= MAX_REGIONS ? 0 : cluster.between(0, all.size() - MAX_REGIONS);
     return all.subList(first, Math.min(all.size(), first + MAX_REGIONS));
   }
 
@@ -273,16 +269,16 @@ final class SimulatedUsers {
                     account,
                     new Command.ControlJob(
                         job,
-                        scheduler.chance(50) ? any(cluster.model.regions(job)) : Optional.empty(),
+                        simulation.chance(50) ? any(cluster.model.regions(job)) : Optional.empty(),
                         action)));
   }
 
   private <E> Optional<E> any(List<E> from) {
-    return from.isEmpty() ? Optional.empty() : Optional.of(scheduler.pick(from));
+    return from.isEmpty() ? Optional.empty() : Optional.of(simulation.pick(from));
   }
 
   private Optional<Image> image(AccountId account) {
-    boolean choosy = scheduler.chance(90);
+    boolean choosy = simulation.chance(90);
     return any(
         cluster
             .model
@@ -304,7 +300,7 @@ final class SimulatedUsers {
   }
 
   private Optional<String> key(AccountId account, RegionId region) {
-    boolean choosy = scheduler.chance(90);
+    boolean choosy = simulation.chance(90);
     return any(
         cluster
             .model
@@ -343,45 +339,6 @@ final class SimulatedUsers {
             .toList();
     // Users mostly control new jobs.
     return any(jobs.subList(Math.max(0, jobs.size() - 6), jobs.size()));
-  }
-
-  private void upload() {
-    for (TargetCopy target : cluster.model.openImports()) {
-      if (target.state() instanceof TargetState.Creating) {
-        boolean complete = true;
-        List<UploadedDisk> disks = new ArrayList<>();
-        for (var id : target.snapshots()) {
-          Snapshot snapshot = cluster.model.snapshot(id);
-          NavigableMap<Integer, String> plain = cluster.model.uploaded(snapshot, scheduler);
-          disks.add(new UploadedDisk(id, List.copyOf(plain.keySet())));
-          for (Integer segment : plain.keySet()) {
-            if (!cluster.model.isSealed(id, segment)) {
-              complete = false;
-              upload(target, snapshot, segment, plain.getOrDefault(segment, ""));
-            }
-          }
-        }
-        if (complete || scheduler.chance(1)) {
-          command(target.account(), new Command.CompleteImport(target.jobId(), disks));
-        }
-      }
-    }
-  }
-
-  private void upload(TargetCopy target, Snapshot snapshot, int segment, String plain) {
-    List<SimulatedAgent> awake =
-        cluster.region(target.region()).agents.stream().filter(SimulatedAgent::isAwake).toList();
-    if (awake.isEmpty() || scheduler.chance(30)) {
-      return;
-    }
-    TaskHeader head =
-        new TaskHeader(
-            new TaskId(TaskId.PREFIX + cluster.ids.next()), 1, target.jobId(), target.region());
-    try {
-      new TaskSteps(cluster, scheduler.pick(awake)).upload(head, snapshot, segment, plain);
-    } catch (SimulatedFailure e) {
-      scheduler.note("upload to " + snapshot.snapshotId() + " fails: " + e.code);
-    }
   }
 
   /** Resumes all paused jobs, after everything was repaired. */

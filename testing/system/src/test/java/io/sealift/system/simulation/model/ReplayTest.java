@@ -1,13 +1,13 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.EngineDecider;
+import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
-import io.sealift.coordinator.engine.MemoryJournal;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.AgentTask.Segment;
 import io.sealift.coordinator.state.EngineClaim;
@@ -18,11 +18,16 @@ import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -34,79 +39,110 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("gate")
 class ReplayTest {
-  private static final long STEP_MILLIS = 3_000;
-  private static final int STEPS = 20;
+  private static final int BATCHES_PER_CHECK = 10;
+
+  private final List<Map.Entry<String, Optional<Entity>>> journal = new ArrayList<>();
+  private int batches;
 
   static LongStream seeds() {
-    return LongStream.range(1_000, 1_010);
+    return CheckedCluster.seeds(3);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void theLiveStateIsTheReplayedOne(long seed) {
-    Cluster cluster = new Cluster(seed);
-    for (int step = 1; step <= STEPS; step++) {
-      cluster.scheduler.runUntil(step * STEP_MILLIS);
-      Optional<ClusterState> live = cluster.ownersState();
-      if (live.isPresent()) {
-        for (MemoryJournal.Order order : MemoryJournal.Order.values()) {
-          assertSame(live.get(), cluster.journal.replayed(order), "seed " + seed + " " + order);
-        }
-      }
-    }
+  void theLiveStateIsTheReplayedOneAndUndoLeavesNoTrace(long seed) {
+    CheckedCluster.simulate(
+        seed,
+        CheckedCluster.Size.USUAL,
+        cluster -> {
+          cluster
+              .model
+              .view
+              .entities()
+              .forEach((key, entity) -> journal.add(Map.entry(key, Optional.of(entity))));
+          cluster.observer = records -> check(cluster, records);
+          cluster.run();
+        });
+    assertThat(batches).isGreaterThan(10 * BATCHES_PER_CHECK);
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void whatIsUndoneLeavesNoTrace(long seed) {
-    Cluster cluster = new Cluster(seed);
-    for (int step = 1; step <= STEPS; step++) {
-      cluster.scheduler.runUntil(step * STEP_MILLIS);
-      Optional<ClusterState> live = cluster.ownersState();
-      if (live.isPresent()) {
-        EngineDecider decider = decider(cluster);
-        Instant now = cluster.scheduler.now();
-        BatchChanges changes = new BatchChanges(live.get(), now);
-        cluster.reports.forEach(report -> decider.report(changes, report, now));
-        undo(changes, cluster);
-        BatchChanges later = new BatchChanges(live.get(), now.plus(Duration.ofDays(8)));
-        askForEverythingAgain(cluster, decider, later);
-        decider.advance(later, now);
-        assertThat(later.isEmpty()).isFalse();
-        undo(later, cluster);
-      }
+  private void check(CheckedCluster cluster, Map<String, Optional<Entity>> records) {
+    journal.addAll(records.entrySet());
+    if (++batches % BATCHES_PER_CHECK != 0) {
+      return;
     }
+    ClusterState live = cluster.office.committingState().orElseThrow();
+    Map<String, Optional<Entity>> byFirst = new LinkedHashMap<>();
+    Map<String, Optional<Entity>> byLast = new LinkedHashMap<>();
+    for (var record : journal) {
+      byFirst.put(record.getKey(), record.getValue());
+      byLast.remove(record.getKey());
+      byLast.put(record.getKey(), record.getValue());
+    }
+    ClusterState full = replayed(journal);
+    assertSame(live, full, "the full journal");
+    assertSame(live, replayed(byLast.entrySet()), "the compacted journal");
+    assertSame(live, replayed(byFirst.entrySet()), "the last values in the order of creation");
+    decideAndUndo(cluster, full, live);
   }
 
-  private static void undo(BatchChanges changes, Cluster cluster) {
+  private static ClusterState replayed(Collection<Map.Entry<String, Optional<Entity>>> records) {
+    ClusterState state = new ClusterState();
+    records.forEach(record -> state.apply(record.getKey(), record.getValue().orElse(null)));
+    return state;
+  }
+
+  private static void decideAndUndo(
+      CheckedCluster cluster, ClusterState state, ClusterState untouched) {
+    EngineDecider decider = decider(cluster);
+    Instant now = cluster.simulation.now();
+    BatchChanges changes = new BatchChanges(state, now);
+    for (RegionId region : cluster.size.regions()) {
+      cluster
+          .roles
+          .broker()
+          .read(Topics.reports(region), 0)
+          .forEach(record -> decider.report(changes, DenseFaults.decode(record), now));
+    }
+    undo(changes, untouched);
+    BatchChanges later = new BatchChanges(state, now.plus(Duration.ofDays(8)));
+    askForEverythingAgain(cluster, decider, later);
+    decider.advance(later, now);
+    assertThat(later.isEmpty()).isFalse();
+    undo(later, untouched);
+  }
+
+  private static void undo(BatchChanges changes, ClusterState untouched) {
     changes.undo(BatchChanges.Savepoint.START);
-
     assertThat(changes.isEmpty()).isTrue();
-    assertSame(changes.state(), cluster.journal.replayed(MemoryJournal.Order.ALL), "undone");
+    assertSame(changes.state(), untouched, "undone");
   }
 
-  private static EngineDecider decider(Cluster cluster) {
+  private static EngineDecider decider(CheckedCluster cluster) {
     EngineDecider decider =
-        new EngineDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier());
-    Instant now = cluster.scheduler.now();
-    for (RegionId region : Cluster.Size.USUAL.regions()) {
+        new EngineDecider(
+            TestPolicies.defaults(Set.copyOf(cluster.size.regions())),
+            cluster.ids,
+            TestSigner.SIGNER.verifier());
+    Instant now = cluster.simulation.now();
+    for (RegionId region : CheckedCluster.Size.USUAL.regions()) {
       decider.agentRegistered(TestAgents.agent("agent-1", region, 4, 4, now), now);
     }
     return decider;
   }
 
   private static void askForEverythingAgain(
-      Cluster cluster, EngineDecider decider, BatchChanges changes) {
-    Instant now = cluster.scheduler.now();
-    for (Cluster.Input input : cluster.commands) {
-      if (input instanceof Cluster.FromApi api) {
+      CheckedCluster cluster, EngineDecider decider, BatchChanges changes) {
+    Instant now = cluster.simulation.now();
+    for (UserRequests.Input input : cluster.requests.sent) {
+      if (input instanceof UserRequests.FromApi api) {
         CommandMessage asked = api.message();
         String id = "again-" + cluster.ids.next();
         decider.command(
             changes,
             new CommandMessage(id, asked.account(), asked.command(), Optional.empty()),
             now);
-      } else if (input instanceof Cluster.FromKafka kafka) {
+      } else if (input instanceof UserRequests.FromKafka kafka) {
         decider.request(
             changes,
             kafka.account(),
@@ -137,7 +173,7 @@ class ReplayTest {
     assertThat(replayed.queue().next(Integer.MAX_VALUE))
         .as(where)
         .isEqualTo(live.queue().next(Integer.MAX_VALUE));
-    for (var region : Cluster.Size.USUAL.regions()) {
+    for (var region : CheckedCluster.Size.USUAL.regions()) {
       assertThat(replayed.work().dispatchedSegments(region))
           .as(where)
           .isEqualTo(live.work().dispatchedSegments(region));
@@ -161,7 +197,7 @@ class ReplayTest {
   private static void assertSameQueues(ClusterState live, ClusterState replayed, String where) {
     assertThat(queues(replayed)).as(where).isEqualTo(queues(live));
     assertThat(replayed.work().uploading()).as(where).isEqualTo(live.work().uploading());
-    for (var region : Cluster.Size.USUAL.regions()) {
+    for (var region : CheckedCluster.Size.USUAL.regions()) {
       assertThat(queues(replayed, region)).as(where).isEqualTo(queues(live, region));
     }
     for (Snapshot snapshot : live.all(Snapshot.class, Snapshot.KIND)) {

@@ -1,6 +1,7 @@
-package io.sealift.coordinator.simulation;
+package io.sealift.system.simulation.model;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
@@ -15,9 +16,12 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.Refusal;
@@ -26,34 +30,38 @@ import io.sealift.protocol.message.PreparedSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Checks after each batch what users may see. Has its own form of the rules. */
 final class ReferenceModel {
-  private final Cluster cluster;
+  private static final Set<FailureCode> GIVEN_BACK =
+      Set.of(
+          FailureCode.CANCELLED,
+          FailureCode.PAUSED,
+          FailureCode.AGENT_STOPPING,
+          FailureCode.NO_TICKET);
+
+  private final CheckedCluster cluster;
+  private final Map<DiskDigest, SparseDisk> disks = new HashMap<>();
   final ClusterState view = new ClusterState();
   final StoreAudit audit;
-  private final Map<SnapshotId, NavigableMap<Integer, String>> plain = new HashMap<>();
+  private final Map<SnapshotId, SparseDisk> plain = new HashMap<>();
   private final Map<SnapshotId, PreparedSnapshot> prepared = new HashMap<>();
   private final Map<String, CopyJobId> tokens = new HashMap<>();
   private Set<String> tokensBefore = Set.of();
   private final Map<String, CommandOutcome> outcomes = new HashMap<>();
-  private final Map<String, Cluster.FromApi> commands = new TreeMap<>();
-  private final Set<String> wanted = new HashSet<>();
-  private final Set<String> answered = new HashSet<>();
+
   private final Map<String, Long> progress = new HashMap<>();
-  private List<JobEventMessage> expected = List.of();
+  private final List<JobEventMessage> expected = new ArrayList<>();
   private long batches;
   private boolean restored;
 
-  ReferenceModel(Cluster cluster) {
+  ReferenceModel(CheckedCluster cluster) {
     this.cluster = cluster;
     this.audit = new StoreAudit(cluster, view, plain);
   }
@@ -64,22 +72,10 @@ final class ReferenceModel {
     }
   }
 
-  void asked(Cluster.Input input) {
-    if (input instanceof Cluster.FromApi api) {
-      commands.put(api.message().commandId(), api);
-    } else if (input instanceof Cluster.FromKafka kafka) {
-      wanted.add(kafka.account() + "/" + kafka.request().requestToken());
-    }
-  }
-
-  /** The events that travel with the next batch. */
-  void expect(List<JobEventMessage> events) {
-    expected = List.copyOf(events);
-    for (JobEventMessage event : events) {
-      if (event.type().equals("io.sealift.job.accepted")
-          || event.type().equals("io.sealift.job.refused")) {
-        answered.add(event.data().get("account") + "/" + event.data().get("requestToken"));
-      }
+  /** Notes an event that travels with the next batch. */
+  void expect(JobEventMessage event) {
+    if (!event.type().equals(JobEventMessage.PROGRESS)) {
+      expected.add(event);
     }
   }
 
@@ -118,7 +114,7 @@ final class ReferenceModel {
     if (batches++ % (1 + cluster.size.waiting() / 500) == 0) {
       checkOpenTargets();
     }
-    expected = List.of();
+    expected.clear();
   }
 
   /** With very many targets, not after each batch. */
@@ -128,7 +124,7 @@ final class ReferenceModel {
       checkProgress(target);
       if (target.countsAsRunning()) {
         int count = running.merge(target.account() + "@" + target.region(), 1, Integer::sum);
-        require(count <= cluster.policy.runningPerAccountAndRegion(), "R30: too many run", target);
+        require(count <= cluster.size.running(), "R30: too many run", target);
       }
     }
   }
@@ -196,10 +192,7 @@ final class ReferenceModel {
     boolean again = before.isPresent() && before.get().round() != after.round();
     require(!again || path.contains("waiting"), "R4: another round unasked", after);
     if (after.state() instanceof TargetState.CreateFailed failed) {
-      require(
-          !SimulatedFailure.GIVEN_BACK.contains(failed.code()),
-          "R4: an order ended it as a failure",
-          after);
+      require(!GIVEN_BACK.contains(failed.code()), "R4: an order ended it as a failure", after);
     }
     if (after.state() instanceof TargetState.Available) {
       if (after.snapshots().stream().anyMatch(id -> view.snapshot(id).isEmpty())) {
@@ -236,11 +229,9 @@ final class ReferenceModel {
   private void remember(Snapshot snapshot) {
     snapshot
         .source()
-        .ifPresent(
-            source ->
-                plain.putIfAbsent(
-                    snapshot.snapshotId(),
-                    plain.getOrDefault(source.snapshotId(), new TreeMap<>())));
+        .map(source -> plain.get(source.snapshotId()))
+        .or(() -> Optional.ofNullable(disks.get(snapshot.digest())))
+        .ifPresent(disk -> plain.putIfAbsent(snapshot.snapshotId(), disk));
     snapshot.prepared().ifPresent(settled -> prepared.put(snapshot.snapshotId(), settled));
   }
 
@@ -264,12 +255,9 @@ final class ReferenceModel {
     require(before.isEmpty() || before.get().equals(outcome), "R1: decided twice", outcome);
     CommandOutcome known = outcomes.putIfAbsent(outcome.commandId(), outcome);
     require(known == null || known.equals(outcome), "R1: decided twice", outcome);
-    Cluster.FromApi asked = commands.get(outcome.commandId());
-    if (asked == null) {
-      throw new AssertionError("R3: nobody asked " + outcome);
-    }
-    if (asked.message().command() instanceof Command.SubmitCopy submit && known == null) {
-      String token = asked.message().account() + "/" + submit.request().requestToken();
+    CommandMessage asked = cluster.requests.commandOf(outcome);
+    if (asked.command() instanceof Command.SubmitCopy submit && known == null) {
+      String token = asked.account() + "/" + submit.request().requestToken();
       if (outcome.subject().isPresent()) {
         require(
             tokens.containsKey(token) || view.find("job/" + outcome.subject().get()).isPresent(),
@@ -279,7 +267,7 @@ final class ReferenceModel {
         require(!tokensBefore.contains(token), "R3: refused, yet there was a job", outcome);
       }
     }
-    if (asked.message().command() instanceof Command.ControlJob control
+    if (asked.command() instanceof Command.ControlJob control
         && control.action() == Command.Action.CANCEL
         && outcome.subject().isPresent()
         && known == null) {
@@ -321,12 +309,7 @@ final class ReferenceModel {
     all(Operation.class, Operation.KIND)
         .filter(operation -> operation.state() == OperationState.RUNNING)
         .forEach(operation -> problems.add(operation.toString()));
-    commands.keySet().stream()
-        .filter(id -> !outcomes.containsKey(id))
-        .forEach(id -> problems.add("R2: undecided " + commands.get(id)));
-    wanted.stream()
-        .filter(token -> !answered.contains(token))
-        .forEach(token -> problems.add("R2: unanswered " + token));
+    problems.addAll(cluster.requests.unanswered());
     problems.addAll(audit.strays());
     return problems;
   }
@@ -368,29 +351,15 @@ final class ReferenceModel {
     return view.snapshot(id).orElseThrow(() -> new AssertionError("no snapshot " + id));
   }
 
-  PreparedSnapshot prepared(SnapshotId id) {
-    return Optional.ofNullable(prepared.get(id))
-        .orElseThrow(() -> new AssertionError("not prepared: " + id));
+  /** Draws a disk for an import. */
+  ImportRequest.Disk newDisk() {
+    SparseDisk disk = SparseDisk.draw(cluster.simulation);
+    DiskDigest digest = disk.digest();
+    disks.put(digest, disk);
+    return new ImportRequest.Disk(disk.sizeBytes(), digest);
   }
 
-  boolean isSealed(SnapshotId id, int segment) {
-    return view.segments().of(id).containsKey(segment);
-  }
-
-  /** Returns a user's disk, drawn at the first call. A new version keeps some old segments. */
-  NavigableMap<Integer, String> uploaded(Snapshot snapshot, EventScheduler scheduler) {
-    return plain.computeIfAbsent(
-        snapshot.snapshotId(),
-        id -> {
-          NavigableMap<Integer, String> segments = new TreeMap<>();
-          var older = snapshot.base().map(plain::get).orElse(segments);
-          for (int i = 0; i < snapshot.geometry().segmentCount(); i++) {
-            if (scheduler.chance(70)) {
-              String changed = "plain " + id + " " + i;
-              segments.put(i, scheduler.chance(50) ? older.getOrDefault(i, changed) : changed);
-            }
-          }
-          return segments;
-        });
+  SparseDisk disk(SnapshotId id) {
+    return Objects.requireNonNull(plain.get(id), id::value);
   }
 }
