@@ -54,7 +54,7 @@ final class CancelRaces {
               new CommandMessage(id, target.account(), cancel, Optional.empty()));
       asked.put(id, target);
 
-      cluster.requests.send(input);
+      cluster.requests.send(input, cluster.between(0, 30));
     }
   }
 

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 
 /**
  * The real roles with their users, their faults and the reference model. Two coordinators run on
@@ -55,7 +54,7 @@ final class CheckedCluster {
             List.of(new RegionId("north-1"), new RegionId("south-1"), new RegionId("west-1")),
             2,
             2,
-            600,
+            400,
             0,
             0);
   }
@@ -85,7 +84,7 @@ final class CheckedCluster {
     this.coordinators = List.of(office.addCoordinator(), office.addCoordinator());
     this.user = simulation.start(new SimulatedMachine("users"), "users");
     this.ids = user.ids();
-    this.faults = new DenseFaults(this, seed % 10 == 9);
+    this.faults = new DenseFaults(this, seed % 10 == 2);
   }
 
   /** Starts a cluster, and gives it to the scenario. */
@@ -106,19 +105,6 @@ final class CheckedCluster {
             "repeat this test with -Dsealift.simulation.seed=%d: %s".formatted(seed, e), e);
       }
     }
-  }
-
-  /** Returns the first seeds, unless a system property asks for another number or for one seed. */
-  static LongStream seeds(long count) {
-    Long one = Long.getLong("sealift.simulation.seed");
-    return one == null
-        ? LongStream.range(0, Long.getLong("sealift.simulation.seeds", count))
-        : LongStream.of(one);
-  }
-
-  /** One seed need not reach each situation that a test looks for. */
-  static boolean repeatsOneSeed() {
-    return Long.getLong("sealift.simulation.seed") != null;
   }
 
   private void start() {

@@ -1,5 +1,7 @@
 package io.sealift.system.simulation.model;
 
+import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
@@ -59,6 +61,27 @@ record NameFacts(
 
   Optional<Version> record(int number) {
     return Optional.ofNullable(records.get(number));
+  }
+
+  /** Applies an accepted command, if it withdraws or unpins a version of this name. */
+  NameFacts afterFreeing(CommandMessage message) {
+    if (!(message.command() instanceof ImageVersionCommand.ChangeVersion change)
+        || !message.account().equals(id.account())
+        || !change.image().startsWith(id.name() + ":")) {
+      return this;
+    }
+    int number = Integer.parseInt(change.image().substring(id.name().length() + 1));
+    Version old =
+        record(number).orElseGet(() -> Version.of(new ClusterState(), id.version(number)));
+    Map<Integer, Version> changed = new HashMap<>(records);
+    changed.put(
+        number,
+        switch (change.action()) {
+          case WITHDRAW -> old.withStatus(Version.Status.WITHDRAWN);
+          case UNPIN -> old.withPinned(false);
+          default -> old;
+        });
+    return new NameFacts(id, rule, images, changed);
   }
 
   Version.Status status(int number) {

@@ -47,10 +47,10 @@ final class ReferenceModel {
           FailureCode.NO_TICKET);
 
   private final CheckedCluster cluster;
-  private final Map<DiskDigest, SparseDisk> disks = new HashMap<>();
+  private final Map<DiskDigest, UserDisk> disks = new HashMap<>();
   final ClusterState view = new ClusterState();
   final StoreAudit audit;
-  private final Map<SnapshotId, SparseDisk> plain = new HashMap<>();
+  private final Map<SnapshotId, UserDisk> plain = new HashMap<>();
   private final Map<SnapshotId, PreparedSnapshot> prepared = new HashMap<>();
   private final Map<String, CopyJobId> tokens = new HashMap<>();
   private Set<String> tokensBefore = Set.of();
@@ -352,14 +352,14 @@ final class ReferenceModel {
   }
 
   /** Draws a disk for an import. */
-  ImportRequest.Disk newDisk() {
-    SparseDisk disk = SparseDisk.draw(cluster.simulation);
+  ImportRequest.Disk newDisk(int largePercent) {
+    UserDisk disk = UserDisk.draw(cluster.simulation, largePercent);
     DiskDigest digest = disk.digest();
     disks.put(digest, disk);
     return new ImportRequest.Disk(disk.sizeBytes(), digest);
   }
 
-  SparseDisk disk(SnapshotId id) {
+  UserDisk disk(SnapshotId id) {
     return Objects.requireNonNull(plain.get(id), id::value);
   }
 }

@@ -1,40 +1,25 @@
 package io.sealift.system.simulation.model;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Clusters with faults and flipped bits, one for each seed. The properties of {@link
- * CopySimulationTest} choose the seeds.
- */
+/** Clusters with faults and flipped bits, one for each of the {@link Seeds}. */
 @Tag("gate")
 class RepairSimulationTest {
+  private static final String REPAIRED = "a disk was repaired";
+
   @Test
   void allDamageIsFoundAndRepairedWhereAHealthyCopyExists() {
-    run(CheckedCluster.seeds(5));
+    Seeds.run(3, CheckedCluster.Size.USUAL, Set.of(REPAIRED), RepairSimulationTest::run);
   }
 
-  static void run(LongStream seeds) {
-    var repairs = new AtomicInteger();
-    seeds.forEach(
-        seed ->
-            CheckedCluster.simulate(
-                seed,
-                CheckedCluster.Size.USUAL,
-                cluster -> {
-                  BitRot rot = new BitRot(cluster);
-                  if (seed % 20 == 0) {
-                    cluster.checkIncrementalState();
-                  }
-                  rot.run();
-                  repairs.addAndGet(rot.repairs());
-                }));
-    if (!CheckedCluster.repeatsOneSeed()) {
-      assertThat(repairs).as("repairs").hasPositiveValue();
+  static Set<String> run(CheckedCluster cluster, long seed) {
+    BitRot rot = new BitRot(cluster);
+    if (seed % 20 == 0) {
+      cluster.checkIncrementalState();
     }
+    rot.run();
+    return rot.repairs() > 0 ? Set.of(REPAIRED) : Set.of();
   }
 }

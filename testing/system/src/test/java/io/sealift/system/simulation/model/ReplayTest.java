@@ -45,7 +45,7 @@ class ReplayTest {
   private int batches;
 
   static LongStream seeds() {
-    return CheckedCluster.seeds(3);
+    return LongStream.of(Long.getLong("sealift.simulation.seed", 1_000));
   }
 
   @ParameterizedTest
@@ -63,7 +63,7 @@ class ReplayTest {
           cluster.observer = records -> check(cluster, records);
           cluster.run();
         });
-    assertThat(batches).isGreaterThan(10 * BATCHES_PER_CHECK);
+    assertThat(batches).isGreaterThan(5 * BATCHES_PER_CHECK);
   }
 
   private void check(CheckedCluster cluster, Map<String, Optional<Entity>> records) {

@@ -1,40 +1,35 @@
 package io.sealift.system.simulation.model;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clusters under faults that lose their journal and get an older backup, one for each seed. The
- * properties of {@link CopySimulationTest} choose the seeds.
+ * Clusters under faults that lose their journal and get an older backup, one for each of the {@link
+ * Seeds}.
  */
 @Tag("gate")
 class RestoreSimulationTest {
+  private static final String SUCCEEDED = "a target succeeded after the backup";
+  private static final String WITHDRAWN = "a right was withdrawn after the backup";
+
   @Test
   void noImageIsLostAndNoWithdrawnRightWorks() {
-    run(CheckedCluster.seeds(8));
+    Seeds.run(
+        3, CheckedCluster.Size.USUAL, Set.of(SUCCEEDED, WITHDRAWN), RestoreSimulationTest::run);
   }
 
-  static void run(LongStream seeds) {
-    var succeeded = new AtomicInteger();
-    var withdrawn = new AtomicInteger();
-    seeds.forEach(
-        seed ->
-            CheckedCluster.simulate(
-                seed,
-                CheckedCluster.Size.USUAL,
-                cluster -> {
-                  Disaster disaster = new Disaster(cluster);
-                  disaster.run();
-                  succeeded.addAndGet(disaster.openTargetsThatSucceeded());
-                  withdrawn.addAndGet(disaster.withdrawnRights());
-                }));
-    if (!CheckedCluster.repeatsOneSeed()) {
-      assertThat(succeeded).as("targets that succeeded after the backup").hasPositiveValue();
-      assertThat(withdrawn).as("rights that were withdrawn after the backup").hasPositiveValue();
+  static Set<String> run(CheckedCluster cluster, long seed) {
+    Disaster disaster = new Disaster(cluster);
+    disaster.run();
+    Set<String> seen = new HashSet<>();
+    if (disaster.openTargetsThatSucceeded() > 0) {
+      seen.add(SUCCEEDED);
     }
+    if (disaster.withdrawnRights() > 0) {
+      seen.add(WITHDRAWN);
+    }
+    return seen;
   }
 }

@@ -58,7 +58,7 @@ final class SimulatedCrowd {
                   source().value(),
                   "crowd",
                   Optional.empty(),
-                  List.of(cluster.model.newDisk()),
+                  List.of(cluster.model.newDisk(0)),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),

@@ -56,6 +56,7 @@ final class SimulatedUsers {
     }
     cluster.every(cluster.size.actMillis(), this::act);
 
+    cluster.every(3_000, this::spoilOlderVersion);
     cluster.every(10_000, this::finish);
   }
 
@@ -123,6 +124,9 @@ final class SimulatedUsers {
 
   /** Deletes an older version that a copy uses, or disables its key. */
   private void spoilOlderVersion() {
+    if (!cluster.faulty()) {
+      return;
+    }
     Set<SnapshotId> used =
         cluster.model.openTargets().stream()
             .flatMap(target -> target.snapshots().stream())
@@ -174,7 +178,7 @@ final class SimulatedUsers {
   private void importImage(AccountId account) {
     List<ImportRequest.Disk> disks = new ArrayList<>();
     for (int i = cluster.between(1, 2); i > 0; i--) {
-      disks.add(cluster.model.newDisk());
+      disks.add(cluster.model.newDisk(35));
     }
     boolean encrypt = simulation.chance(30);
     RegionId region = simulation.pick(cluster.size.regions());

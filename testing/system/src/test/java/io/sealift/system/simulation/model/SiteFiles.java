@@ -143,7 +143,7 @@ final class SiteFiles {
    * Requires that the file opens with the snapshot's data key, fits its receipt, and has the disk's
    * bytes.
    */
-  void requireContent(Snapshot snapshot, SegmentReceipt receipt, SparseDisk disk) {
+  void requireContent(Snapshot snapshot, SegmentReceipt receipt, UserDisk disk) {
     PreparedSnapshot prepared = snapshot.prepared().orElseThrow();
     SnapshotGeometry geometry = snapshot.geometry();
     int segment = receipt.segment();

@@ -28,13 +28,13 @@ import java.util.TreeMap;
 final class StoreAudit {
   private final CheckedCluster cluster;
   private final ClusterState view;
-  private final Map<SnapshotId, SparseDisk> plain;
+  private final Map<SnapshotId, UserDisk> plain;
   private final Set<Path> decrypted = new HashSet<>();
 
   /** The snapshots in which a bit has flipped. */
   final Set<SnapshotId> rotten = new HashSet<>();
 
-  StoreAudit(CheckedCluster cluster, ClusterState view, Map<SnapshotId, SparseDisk> plain) {
+  StoreAudit(CheckedCluster cluster, ClusterState view, Map<SnapshotId, UserDisk> plain) {
     this.cluster = cluster;
     this.view = view;
     this.plain = plain;
@@ -51,7 +51,7 @@ final class StoreAudit {
         .orElseThrow(() -> new AssertionError("R5: no snapshot " + id));
   }
 
-  private SparseDisk disk(SnapshotId id) {
+  private UserDisk disk(SnapshotId id) {
     return Objects.requireNonNull(plain.get(id), id::value);
   }
 

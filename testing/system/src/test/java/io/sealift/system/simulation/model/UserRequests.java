@@ -88,11 +88,15 @@ final class UserRequests {
   }
 
   void send(Input input) {
+    send(input, cluster.between(5, 300));
+  }
+
+  void send(Input input, int delayMillis) {
     if (sent.add(input)) {
       open.put(name(input), input);
       repeatUntilAnswered(input);
     }
-    cluster.after(cluster.between(5, 300), () -> append(input));
+    cluster.after(delayMillis, () -> append(input));
     if (cluster.faulty() && cluster.simulation.chance(10)) {
       cluster.after(cluster.between(5, 20_000), () -> append(input));
     }

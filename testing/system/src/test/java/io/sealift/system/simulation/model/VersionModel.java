@@ -2,6 +2,7 @@ package io.sealift.system.simulation.model;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
@@ -102,10 +103,9 @@ final class VersionModel {
             .map(CommandOutcome.class::cast)
             .findFirst();
     outcome.ifPresent(last -> engineLag = Duration.between(last.at(), cluster.simulation.now()));
-    Optional<Command> command =
-        outcome
-            .filter(last -> last.refusal().isEmpty())
-            .map(last -> cluster.requests.commandOf(last).command());
+    Optional<CommandMessage> accepted =
+        outcome.filter(last -> last.refusal().isEmpty()).map(cluster.requests::commandOf);
+    Optional<Command> command = accepted.map(CommandMessage::command);
     // Grace periods count in the engine's time.
     Instant now = cluster.simulation.now().minus(engineLag);
     for (NameFacts before : previous) {
@@ -114,13 +114,15 @@ final class VersionModel {
         checkLatest(state, command, before, after);
         checkImages(state, before, after);
         checkOffers(state, before, after);
+        // Retention acts in the batch of the command that has freed a version.
+        NameFacts changed = accepted.map(before::afterFreeing).orElse(before);
         if (command.filter(VersionModel::deletes).isEmpty()) {
           before.images().stream()
               .filter(
                   image ->
                       image.status() == ImageStatus.AVAILABLE
                           && state.image(image.imageId()).isEmpty())
-              .forEach(image -> checkRetention(state, image, now, before, after));
+              .forEach(image -> checkRetention(state, image, now, changed, after));
         }
       }
     }

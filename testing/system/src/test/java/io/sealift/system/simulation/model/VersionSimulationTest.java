@@ -6,43 +6,35 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clusters with replication rules under faults, one for each seed. Each odd seed also restores an
- * older backup. The properties of {@link CopySimulationTest} choose the seeds.
+ * Clusters with replication rules under faults, one for each of the {@link Seeds}. Each odd seed
+ * also restores an older backup.
  */
 class VersionSimulationTest {
 
-  private static final CheckedCluster.Size SIZE =
+  static final CheckedCluster.Size SIZE =
       new CheckedCluster.Size(CheckedCluster.Size.USUAL.regions(), 2, 4, 1_500, 0, 0);
 
   @Test
   @Tag("gate")
   void noInvariantOfVersionsBreaks() {
-    Set<VersionModel.Seen> seen = run(CheckedCluster.seeds(8));
-    if (!CheckedCluster.repeatsOneSeed()) {
-      assertThat(seen).contains(VersionModel.Seen.RELEASE, VersionModel.Seen.RETENTION);
-    }
+    Seeds.run(
+        4,
+        SIZE,
+        Set.of(VersionModel.Seen.RELEASE, VersionModel.Seen.ROLLBACK, VersionModel.Seen.RETENTION),
+        VersionSimulationTest::run);
   }
 
-  static Set<VersionModel.Seen> run(LongStream seeds) {
-    Set<VersionModel.Seen> seen = EnumSet.noneOf(VersionModel.Seen.class);
-    seeds.forEach(
-        seed -> CheckedCluster.simulate(seed, SIZE, cluster -> seen.addAll(run(cluster, seed))));
-    return seen;
-  }
-
-  private static Set<VersionModel.Seen> run(CheckedCluster cluster, long seed) {
+  static Set<VersionModel.Seen> run(CheckedCluster cluster, long seed) {
     VersionModel model = new VersionModel(cluster, VersionUsers.NAMES);
     Supplier<List<String>> work =
         seed % 2 == 0 ? cluster.model::unfinished : new Disaster(cluster)::unfinished;

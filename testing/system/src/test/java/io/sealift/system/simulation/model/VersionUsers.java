@@ -129,7 +129,7 @@ final class VersionUsers {
                     .value(),
                 id.name(),
                 Optional.empty(),
-                Collections.nCopies(simulation.chance(15) ? 2 : 1, cluster.model.newDisk()),
+                Collections.nCopies(simulation.chance(15) ? 2 : 1, cluster.model.newDisk(5)),
                 Optional.empty(),
                 Optional.of(simulation.chance(20)),
                 Optional.empty(),

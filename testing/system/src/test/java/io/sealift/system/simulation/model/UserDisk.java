@@ -19,24 +19,28 @@ import java.util.random.RandomGenerator;
  *
  * @param marks the content of each segment that has data
  */
-record SparseDisk(long sizeBytes, NavigableMap<Integer, Long> marks)
-    implements FileDisk.SparseFile {
+record UserDisk(long sizeBytes, NavigableMap<Integer, Long> marks) implements FileDisk.SparseFile {
   private static final long SEGMENT_BYTES = SnapshotGeometry.ofSize(1).segmentSizeBytes();
 
-  /** Draws one to four segments. Only the last is unique, so that disks often share the others. */
-  static SparseDisk draw(Simulation simulation) {
+  /**
+   * Draws one to three segments. Only the last is unique, so that disks often share the others.
+   *
+   * @param largePercent the chance of more than one segment. Hashing their full blocks is the
+   *     largest cost of a run
+   */
+  static UserDisk draw(Simulation simulation, int largePercent) {
     RandomGenerator random = simulation.random();
-    int last = simulation.chance(50) ? 0 : random.nextInt(1, 4);
+    int last = simulation.chance(largePercent) ? random.nextInt(1, 3) : 0;
     NavigableMap<Integer, Long> marks = new TreeMap<>();
     for (int segment = 0; segment < last; segment++) {
-      if (simulation.chance(60)) {
+      if (simulation.chance(70)) {
         marks.put(segment, random.nextLong(1, 3));
       }
     }
     if (simulation.chance(90)) {
       marks.put(last, random.nextLong(3, Long.MAX_VALUE));
     }
-    return new SparseDisk(last * SEGMENT_BYTES + 512L * random.nextInt(1, 64), marks);
+    return new UserDisk(last * SEGMENT_BYTES + 512L * random.nextInt(1, 64), marks);
   }
 
   FileDisk blocks() {

@@ -1,0 +1,34 @@
+package io.sealift.system.simulation.model;
+
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs each simulation with 200 seeds, or with {@code -Dsealift.simulation.seeds=N}. */
+@Tag("measurement")
+@Timeout(value = 8, unit = TimeUnit.HOURS)
+class ManySeedsTest {
+  private static final long SEEDS = 200;
+
+  @Test
+  void copiesKeepEveryPromise() {
+    Seeds.run(SEEDS, CheckedCluster.Size.USUAL, Set.of(), CopySimulationTest::run);
+  }
+
+  @Test
+  void damageIsRepaired() {
+    Seeds.run(SEEDS, CheckedCluster.Size.USUAL, Set.of(), RepairSimulationTest::run);
+  }
+
+  @Test
+  void restoresLoseNothing() {
+    Seeds.run(SEEDS, CheckedCluster.Size.USUAL, Set.of(), RestoreSimulationTest::run);
+  }
+
+  @Test
+  void versionsKeepTheirInvariants() {
+    Seeds.run(SEEDS, VersionSimulationTest.SIZE, Set.of(), VersionSimulationTest::run);
+  }
+}

@@ -1,0 +1,44 @@
+package io.sealift.system.simulation.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/**
+ * Chooses the seeds of a test. {@code -Dsealift.simulation.seed=S} repeats one, and {@code
+ * -Dsealift.simulation.seeds=N} runs more.
+ */
+final class Seeds {
+  private static final int MOST_EXTRA_SEEDS = 100;
+
+  private Seeds() {}
+
+  /** One run, which returns the situations that it has reached. */
+  interface Scenario {
+    Set<?> run(CheckedCluster cluster, long seed);
+  }
+
+  /**
+   * Runs at least this many seeds, and then more until each wanted situation has occurred. A fixed
+   * number would not do, because any change of a role gives each seed another course.
+   */
+  static void run(long least, CheckedCluster.Size size, Set<?> wanted, Scenario scenario) {
+    Set<Object> missing = new HashSet<>(wanted);
+    LongConsumer simulate =
+        seed ->
+            CheckedCluster.simulate(
+                seed, size, cluster -> missing.removeAll(scenario.run(cluster, seed)));
+    Long one = Long.getLong("sealift.simulation.seed");
+    if (one != null) {
+      simulate.accept(one);
+      return;
+    }
+    long count = Long.getLong("sealift.simulation.seeds", least);
+    for (long seed = 0; seed < count + (missing.isEmpty() ? 0 : MOST_EXTRA_SEEDS); seed++) {
+      simulate.accept(seed);
+    }
+    assertThat(missing).as("situations that no seed has reached").isEmpty();
+  }
+}
