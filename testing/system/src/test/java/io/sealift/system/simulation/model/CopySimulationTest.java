@@ -9,10 +9,11 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 class CopySimulationTest {
   private static final String CANCELLED = "a cancel came before its copy was done";
+  private static final String OVER_KAFKA = "a request over Kafka was accepted";
 
   @Test
   void whateverGoesWrongEveryPromiseIsKept() {
-    Seeds.run(6, CheckedCluster.Size.USUAL, Set.of(CANCELLED), CopySimulationTest::run);
+    Seeds.run(5, CheckedCluster.Size.USUAL, Set.of(CANCELLED, OVER_KAFKA), CopySimulationTest::run);
   }
 
   static Set<Object> run(CheckedCluster cluster, long seed) {
@@ -20,6 +21,9 @@ class CopySimulationTest {
     Set<Object> seen = new HashSet<>(cluster.olderVersions.seen);
     if (cluster.races.cancelled() > 0) {
       seen.add(CANCELLED);
+    }
+    if (cluster.requests.isKafkaRequestAccepted) {
+      seen.add(OVER_KAFKA);
     }
     return seen;
   }

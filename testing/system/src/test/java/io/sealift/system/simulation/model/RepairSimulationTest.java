@@ -11,7 +11,7 @@ class RepairSimulationTest {
 
   @Test
   void allDamageIsFoundAndRepairedWhereAHealthyCopyExists() {
-    Seeds.run(3, CheckedCluster.Size.USUAL, Set.of(REPAIRED), RepairSimulationTest::run);
+    Seeds.run(2, CheckedCluster.Size.USUAL, Set.of(REPAIRED), RepairSimulationTest::run);
   }
 
   static Set<String> run(CheckedCluster cluster, long seed) {

@@ -56,7 +56,6 @@ final class SimulatedUsers {
     }
     cluster.every(cluster.size.actMillis(), this::act);
 
-    cluster.every(3_000, this::spoilOlderVersion);
     cluster.every(10_000, this::finish);
   }
 
@@ -77,9 +76,9 @@ final class SimulatedUsers {
       return;
     }
     AccountId account = simulation.pick(ACCOUNTS);
-    switch (cluster.between(0, 19)) {
-      case 0 -> importImage(account);
-      case 1, 2, 3, 4, 5 -> copy(account);
+    switch (cluster.between(0, 29)) {
+      case 0, 4 -> importImage(account);
+      case 1, 2, 3 -> spoilOlderVersion();
       case 6 -> cluster.requests.send(simulation.pick(asked));
       case 7 -> askAnew();
       case 8, 9 -> control(account, Command.Action.CANCEL);
@@ -118,15 +117,12 @@ final class SimulatedUsers {
                               simulation.pick(
                                   List.of(KeyAction.DISABLE, KeyAction.ENABLE, KeyAction.ENABLE)),
                               Optional.empty())));
-      default -> spoilOlderVersion();
+      default -> copy(account);
     }
   }
 
   /** Deletes an older version that a copy uses, or disables its key. */
   private void spoilOlderVersion() {
-    if (!cluster.faulty()) {
-      return;
-    }
     Set<SnapshotId> used =
         cluster.model.openTargets().stream()
             .flatMap(target -> target.snapshots().stream())
@@ -139,7 +135,7 @@ final class SimulatedUsers {
             .toList())
         .ifPresent(
             older -> {
-              if (simulation.chance(50)) {
+              if (!older.keyReference().isCustomerKey() || simulation.chance(20)) {
                 deleteImageOf(older);
               } else {
                 command(

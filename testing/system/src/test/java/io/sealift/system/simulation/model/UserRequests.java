@@ -44,6 +44,7 @@ final class UserRequests {
   record FromKafka(AccountId account, CopyRequest request) implements Input {}
 
   final Set<Input> sent = new LinkedHashSet<>();
+  boolean isKafkaRequestAccepted;
   private final CheckedCluster cluster;
   private final Map<AccountId, AccessKey> keys = new HashMap<>();
   private final Map<String, Input> open = new LinkedHashMap<>();
@@ -135,7 +136,7 @@ final class UserRequests {
 
   private ProducerRecord<String, byte[]> signed(FromKafka input) {
     AccessKey key = key(input.account());
-    byte[] value = StrictJson.bytes(input.request());
+    byte[] value = JsonMessageCodec.of(CopyRequest.class).encode(input.request());
     // A coordinator refuses a date that is far from its own clock, which may be wrong.
     String date =
         cluster
@@ -173,7 +174,10 @@ final class UserRequests {
         cluster.model.expect(event);
         if (event.type().equals("io.sealift.job.accepted")
             || event.type().equals(JobEventMessage.REFUSAL)) {
-          open.remove(event.data().get("account") + "/" + event.data().get("requestToken"));
+          Input answered =
+              open.remove(event.data().get("account") + "/" + event.data().get("requestToken"));
+          isKafkaRequestAccepted |=
+              answered != null && !event.type().equals(JobEventMessage.REFUSAL);
         }
       }
     } catch (IOException | MessageFormatException e) {

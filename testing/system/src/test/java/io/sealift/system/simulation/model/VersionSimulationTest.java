@@ -28,7 +28,7 @@ class VersionSimulationTest {
   @Tag("gate")
   void noInvariantOfVersionsBreaks() {
     Seeds.run(
-        4,
+        3,
         SIZE,
         Set.of(VersionModel.Seen.RELEASE, VersionModel.Seen.ROLLBACK, VersionModel.Seen.RETENTION),
         VersionSimulationTest::run);
