@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.RegionId;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -11,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters of 30 regions and 60 agents under faults. For more of them: {@code
- * -Dsealift.simulation.large=N}; at full size: {@code -Dsealift.simulation.waiting=100000
- * -Dsealift.simulation.images=1000000 -Dsealift.simulation.agents=33}.
+ * Clusters of 30 regions under faults. For more of them: {@code -Dsealift.simulation.large=N}; at
+ * full size: {@code -Dsealift.simulation.waiting=100000 -Dsealift.simulation.images=1000000
+ * -Dsealift.simulation.agents=33}.
  */
 class LargeSimulationIT {
   private static final List<RegionId> REGIONS =
@@ -22,9 +23,9 @@ class LargeSimulationIT {
   private static final CheckedCluster.Size LARGE =
       new CheckedCluster.Size(
           REGIONS,
-          Integer.getInteger("sealift.simulation.agents", 2),
-          5,
-          100,
+          Integer.getInteger("sealift.simulation.agents", 1),
+          2,
+          200,
           Integer.getInteger("sealift.simulation.waiting", 2_000),
           Integer.getInteger("sealift.simulation.images", 10_000));
 
@@ -39,6 +40,13 @@ class LargeSimulationIT {
   }
 
   private static void run(CheckedCluster cluster, long seed) {
+    // Slow links keep most of the copies waiting. The first region is their source.
+    cluster.roles.sites().stream()
+        .skip(1)
+        .flatMap(site -> site.agents().stream())
+        .forEach(
+            agent ->
+                cluster.roles.network().setLink(agent.machine(), Duration.ofSeconds(1), 1L << 30));
     var crowd = new SimulatedCrowd(cluster);
     cluster.every(1_000, crowd::act);
     cluster.run();
