@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 /**
  * Encrypts webhook URLs for the journal, and posts messages to them. The URLs are secrets, so no
  * other class decrypts them. Thread-safe.
- *
- * @param proxies the proxies that the coordinator's environment names
  */
 public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transport) {
 

@@ -18,9 +18,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
-import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.TaskId;
 import io.sealift.net.kafka.KafkaHealth;
@@ -66,7 +64,7 @@ class JobEngineIT {
   @TempDir private Path directory;
   private final KafkaHealth health =
       new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
-  private final IdSource ids = new RandomIdSource();
+
   private final TraceParentFactory traces = new TraceParentFactory();
 
   private CopyRequestAuthenticator authenticator =
