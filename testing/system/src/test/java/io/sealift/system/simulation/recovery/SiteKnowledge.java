@@ -212,6 +212,10 @@ public final class SiteKnowledge {
         numbers.remove(used);
       }
     }
+    // The transaction that notices the loss may also contain earlier decisions.
+    if (!isUnaware(state)) {
+      unawareJournal = OptionalLong.empty();
+    }
   }
 
   /**
@@ -219,7 +223,7 @@ public final class SiteKnowledge {
    * gap.
    */
   private boolean mayReuse(ClusterState state, UsedNumber used) {
-    return isUnaware(state)
+    return unawareJournal.isPresent()
         || (Restore.awaitsComparison(state, used.witness())
             && used.version().number()
                 > Restore.of(state).orElseThrow().highestVersion() + RESTORE_GAP);
