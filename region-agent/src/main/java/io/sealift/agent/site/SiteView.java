@@ -13,10 +13,12 @@ import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A complete, immutable version of a site's view: its images, access keys and encryption keys,
@@ -33,7 +35,7 @@ final class SiteView {
 
   SiteView(ViewHead head, Map<Integer, IndexedViewPage> pages) {
     this.head = head;
-    this.pages = Map.copyOf(pages);
+    this.pages = Collections.unmodifiableMap(new TreeMap<>(pages));
     for (IndexedViewPage each : pages.values()) {
       each.page().accessKeys().forEach(key -> accessKeys.put(key.accessKeyId(), key));
       keys.addAll(each.page().keys());

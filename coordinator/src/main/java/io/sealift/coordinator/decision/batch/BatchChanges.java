@@ -14,6 +14,7 @@ import io.sealift.protocol.message.JobEventMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -312,7 +314,7 @@ public final class BatchChanges {
   }
 
   public Map<AccessRight, RightStatus> rights() {
-    Map<AccessRight, RightStatus> last = new LinkedHashMap<>();
+    Map<AccessRight, RightStatus> last = new TreeMap<>(Comparator.comparing(AccessRight::name));
     renewed.forEach(right -> last.put(right, RightStatus.RESTORED));
     for (Change change : log) {
       if (change.endsTickets()) {

@@ -11,6 +11,8 @@ import io.sealift.testing.simulation.Simulation;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,6 +34,27 @@ class SimulatedClusterTest {
 
       cluster.start();
       cluster.await("both are back", () -> absent(cluster).isEmpty(), Duration.ofMinutes(1));
+    }
+  }
+
+  @Test
+  void twoAgentsOfASiteRestAndWakeForATask() throws Exception {
+    try (var cluster = new SimulatedCluster(1, "north")) {
+      RegionId north = new RegionId("north");
+      String second = cluster.site(north).addAgent().id().value();
+      cluster.start();
+      cluster.run(Duration.ofMinutes(3));
+      List<String> keys = new ArrayList<>();
+      cluster.broker().observe(record -> keys.add(record.key()));
+      cluster.run(Duration.ofMinutes(3));
+      assertThat(keys).as("heartbeats at rest").filteredOn(second::equals).hasSize(3);
+
+      Instant start = cluster.simulation().now();
+      byte[] disk = new byte[4096];
+      disk[0] = 1;
+      var unused = new SimulatedImages(cluster).importDisk("web", north, disk);
+
+      assertThat(cluster.simulation().now()).isBefore(start.plusSeconds(3));
     }
   }
 

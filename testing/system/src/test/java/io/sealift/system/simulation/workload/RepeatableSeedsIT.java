@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * hashes give another order, and where no other seed has run before.
  */
 class RepeatableSeedsIT {
-  private static final long SEED = Long.getLong("sealift.simulation.seed", 2);
+  private static final long SEED = Long.getLong("sealift.simulation.seed", 3);
 
   /** Writes the trace of a seed into a file. */
   public static void main(String[] arguments) throws IOException {
@@ -45,7 +45,7 @@ class RepeatableSeedsIT {
             .redirectOutput(log.toFile())
             .start();
     try {
-      List<String> ofOtherSeed = MixedWorkload.run(SEED + 1).trace();
+      List<String> ofOtherSeed = MixedWorkload.run(SEED - 1).trace();
       Path own = work.resolve("own");
       main(new String[] {Long.toString(SEED), own.toString()});
 
