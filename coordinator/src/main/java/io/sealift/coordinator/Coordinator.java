@@ -222,6 +222,10 @@ public final class Coordinator implements AutoCloseable {
         tickets,
         new CoordinatorHealth(health, failure, shortage),
         shortage);
+    logStart(engine);
+  }
+
+  private void logStart(DecisionEngine engine) {
     LOGGER
         .atInfo()
         .addKeyValue("coordinatorId", coordinatorId)

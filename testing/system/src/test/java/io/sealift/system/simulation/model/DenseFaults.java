@@ -34,7 +34,7 @@ final class DenseFaults {
   }
 
   void begin() {
-    cluster.office.setCommitFaultPercent(0.3);
+    cluster.office.setCommitFaultPercent(1);
     cluster.office.loseInputs(this::losesReport);
     cluster.roles.sites().forEach(site -> site.setTaskFaultPercent(3));
     cluster.every(1_000, this::startOne);

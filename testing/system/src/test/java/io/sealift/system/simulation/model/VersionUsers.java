@@ -113,7 +113,7 @@ final class VersionUsers {
                 "web-run",
                 false,
                 version,
-                maybe(30, "no boot"),
+                maybe(10, "no boot"),
                 Optional.empty())));
   }
 
@@ -164,7 +164,7 @@ final class VersionUsers {
     List<String> pilots =
         targets.stream()
             .map(RuleTarget::region)
-            .limit(simulation.chance(30) ? cluster.between(1, 2) : 0)
+            .limit(simulation.chance(50) ? cluster.between(1, 2) : 0)
             .toList();
     Optional<Integer> keep = maybe(80, cluster.between(1, 3));
     cluster.command(
