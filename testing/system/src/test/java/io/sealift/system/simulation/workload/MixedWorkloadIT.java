@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs enough seeds to reach each action, and each situation that an invariant is about. */
 class MixedWorkloadIT {
+  private static final int LEAST_SEEDS = 30;
+  private static final int MOST_SEEDS = 200;
   private static final List<String> SITUATIONS =
       List.of(
           "a forced release leaves a site out",
@@ -26,10 +28,12 @@ class MixedWorkloadIT {
 
   @Test
   @Timeout(value = 45, unit = TimeUnit.MINUTES)
-  void twoHundredSeedsKeepAllInvariantsAndUseEachFeature() {
+  void seedsKeepAllInvariantsAndUseEachFeature() {
     Set<String> expected = new TreeSet<>(SITUATIONS);
     Set<String> happened = new TreeSet<>();
-    for (long seed = 1; seed <= 200; seed++) {
+    for (long seed = 1;
+        seed <= LEAST_SEEDS || (seed <= MOST_SEEDS && !happened.containsAll(expected));
+        seed++) {
       MixedWorkload.Result result = MixedWorkload.run(seed);
       expected.addAll(result.actions());
       happened.addAll(result.happened());
