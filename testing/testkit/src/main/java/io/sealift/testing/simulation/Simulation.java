@@ -42,7 +42,7 @@ public final class Simulation implements AutoCloseable {
   private final Queue<Event> events = new PriorityQueue<>();
   private final Deque<Thread> idleCarriers = new ArrayDeque<>();
   private final List<SimulatedProcess> processes = new ArrayList<>();
-  private final List<Runnable> checks = new ArrayList<>();
+
   private final List<String> trace = new ArrayList<>();
   private final Thread test = Thread.currentThread();
   private final SplittableRandom random;
@@ -114,15 +114,10 @@ public final class Simulation implements AutoCloseable {
     events.add(new Event(nanos + Math.max(0, delay.toNanos()), scheduled++, action));
   }
 
-  /** Adds a check that runs after each event. It must not block, and should be very cheap. */
-  public void afterEachEvent(Runnable check) {
-    checks.add(check);
-  }
-
   /**
    * Lets this time pass for the calling thread.
    *
-   * @throws AssertionError in the test's thread, if an event or a check has thrown
+   * @throws AssertionError in the test's thread, if an event has thrown
    */
   public void run(Duration time) {
     new Wait(null).block(time);
@@ -279,7 +274,7 @@ public final class Simulation implements AutoCloseable {
     if (failure != null) {
       return ofTest;
     }
-    checks.forEach(Runnable::run);
+
     Event event = events.remove();
     nanos = event.atNanos();
     handled++;
@@ -330,7 +325,7 @@ public final class Simulation implements AutoCloseable {
     if (isClosed) {
       return;
     }
-    checks.clear();
+
     failure = null;
     try {
       List.copyOf(processes).forEach(SimulatedProcess::kill);

@@ -115,7 +115,7 @@ public final class SimulatedHost {
   public void start() {
     if (timer.filter(SimulatedProcess::isAlive).isEmpty()) {
       timer = Optional.of(newProcess());
-      scheduleAfter(Duration.ofSeconds(45));
+      scheduleAfter(Duration.ofSeconds(30));
       timer
           .get()
           .worker("timer")
@@ -182,7 +182,7 @@ public final class SimulatedHost {
   private void startPass(boolean byTimer, boolean acceptsOlder) {
     SimulatedProcess process = newProcess();
     pass = Optional.of(process);
-    scheduleAfter(Duration.ofSeconds(285));
+    scheduleAfter(Duration.ofSeconds(270));
     process
         .worker("follow")
         .once(

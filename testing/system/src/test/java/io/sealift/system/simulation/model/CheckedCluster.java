@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The real roles with their users, their faults and the reference model. Two coordinators run on
@@ -101,10 +102,25 @@ final class CheckedCluster {
         roles.simulation().trace().stream()
             .filter(line -> !line.contains(" sealift.") && !line.contains(" __"))
             .forEach(System.out::println);
-        throw new AssertionError(
-            "repeat this test with -Dsealift.simulation.seed=%d: %s".formatted(seed, e), e);
+        throw new AssertionError("%s%nTo repeat it: %s".formatted(e, repeatCommand(seed)), e);
       }
     }
+  }
+
+  private static String repeatCommand(long seed) {
+    // The outermost test class on the stack is the one that JUnit has called.
+    String test =
+        Stream.of(Thread.currentThread().getStackTrace())
+            .filter(frame -> frame.getClassName().matches("io\\.sealift\\..*(Test|IT)"))
+            .map(
+                frame -> frame.getClassName().replaceAll(".*\\.", "") + "#" + frame.getMethodName())
+            .reduce((inner, outer) -> outer)
+            .orElseThrow();
+    return "./sealift test %s%s -Dsealift.simulation.seed=%d"
+        .formatted(
+            test,
+            test.startsWith(ManySeedsTest.class.getSimpleName()) ? " --measurements" : "",
+            seed);
   }
 
   private void start() {

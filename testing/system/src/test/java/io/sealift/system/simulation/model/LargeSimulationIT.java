@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters of 30 regions under faults. For more of them: {@code -Dsealift.simulation.large=N}; at
+ * Clusters of 30 regions under faults. For more of them: {@code -Dsealift.simulation.seed=N}; at
  * full size: {@code -Dsealift.simulation.waiting=100000 -Dsealift.simulation.images=1000000
  * -Dsealift.simulation.agents=33}.
  */
@@ -30,7 +30,7 @@ class LargeSimulationIT {
           Integer.getInteger("sealift.simulation.images", 10_000));
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("sealift.simulation.large", 1L));
+    return LongStream.range(0, Long.getLong("sealift.simulation.seed", 1L));
   }
 
   @ParameterizedTest

@@ -32,11 +32,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 
 /**
  * A cluster of three sites, and the steps that stories about copies share. Each test starts the
  * cluster itself.
  */
+@Tag("gate")
 abstract class CopyScenario {
   static final int BLOCK = 512 << 10;
   static final Duration TIMEOUT = Duration.ofMinutes(10);
