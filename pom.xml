@@ -845,6 +845,8 @@
           </ignoredUsedUndeclaredDependencies>
           <ignoredUnusedDeclaredDependencies>
             <dependency>org.junit.jupiter:junit-jupiter</dependency>
+            <!-- The other test jars need it, and Maven does not pass their dependencies on. -->
+            <dependency>io.sealift:sealift-common:test-jar</dependency>
             <!-- Only the compiler reads its annotation. -->
             <dependency>io.soabase.record-builder:record-builder-core</dependency>
             <!-- Found by slf4j at run time. -->

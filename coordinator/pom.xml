@@ -125,7 +125,9 @@
     </dependency>
     <dependency>
       <groupId>io.sealift</groupId>
-      <artifactId>sealift-testkit</artifactId>
+      <artifactId>sealift-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

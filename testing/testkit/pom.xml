@@ -13,14 +13,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.sealift</groupId>
-      <artifactId>sealift-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-clients</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

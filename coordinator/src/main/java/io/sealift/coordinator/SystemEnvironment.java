@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /**
  * The operating system, real brokers and real ports.
  *
- * @param waits is told why Kafka is unreachable at the start
+ * @param waits receives the reason why Kafka is unreachable at the start
  */
 record SystemEnvironment(
     CoordinatorSettings settings, RoleMetricsRegistry telemetry, Consumer<String> waits)

@@ -17,6 +17,6 @@ public interface TopicWriter {
   /** Waits at most this long for unsent records, and fails the rest. */
   void close(Duration timeout);
 
-  /** Connects now instead of with the first record, for a writer whose records have a deadline. */
+  /** Connects now instead of with the first record. Use it if records have a deadline. */
   default void connect() {}
 }

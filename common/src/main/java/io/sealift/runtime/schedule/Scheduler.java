@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
  * exception of its work. Thread-safe.
  */
 public interface Scheduler {
-  /** Creates one thread with this name. Work that may hang on a disk needs a worker of its own. */
+  /** Creates one thread with this name. Work that may hang on a disk needs a separate worker. */
   Worker worker(String name);
 
   /**

@@ -48,7 +48,8 @@ public interface Time extends InstantSource {
   }
 
   /**
-   * Takes a lock whose holder may be waiting. An interrupt does not end the wait, but stays set.
+   * Takes a lock that another thread may hold while it waits. An interrupt does not end the wait,
+   * but stays set.
    */
   default void lock(Lock lock) {
     boolean isInterrupted = false;

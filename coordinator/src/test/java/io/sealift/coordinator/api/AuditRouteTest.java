@@ -12,7 +12,7 @@ import io.sealift.operations.audit.AuditEntry.What;
 import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.operations.audit.AuditTrail;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

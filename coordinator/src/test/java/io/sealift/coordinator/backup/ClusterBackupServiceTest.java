@@ -22,7 +22,7 @@ import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupState;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.BootId;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.net.kafka.Topics;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -20,7 +20,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

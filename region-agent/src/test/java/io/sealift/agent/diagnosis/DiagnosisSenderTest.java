@@ -14,7 +14,7 @@ import io.sealift.protocol.message.OfflinePeriod.Cause;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -11,7 +11,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.sealift.protocol.message.WrappedKey;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;

@@ -12,7 +12,7 @@ import io.sealift.model.IdSource;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
-import io.sealift.testing.ManualRuntime;
+import io.sealift.runtime.schedule.ManualRuntime;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;

@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.file.Directories;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import io.sealift.protocol.view.SiteImage;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.simulation.SimulatedCluster;
 import io.sealift.system.simulation.network.SiteCalls;
-import io.sealift.testing.simulation.SimulatedProcess;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.message.SnapshotVerificationRange;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

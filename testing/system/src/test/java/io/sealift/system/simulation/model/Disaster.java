@@ -36,7 +36,7 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -6,13 +6,12 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.model.RegionId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * Clusters of 30 regions under faults. For more of them: {@code -Dsealift.simulation.seed=N}; at
+ * Clusters of 30 regions under faults. For more of them: {@code -Dsealift.simulation.seeds=N}; at
  * full size: {@code -Dsealift.simulation.waiting=100000 -Dsealift.simulation.images=1000000
  * -Dsealift.simulation.agents=33}.
  */
@@ -29,14 +28,16 @@ class LargeSimulationIT {
           Integer.getInteger("sealift.simulation.waiting", 2_000),
           Integer.getInteger("sealift.simulation.images", 10_000));
 
-  static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("sealift.simulation.seed", 1L));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void everyPromiseIsKeptInALargeCluster(long seed) {
-    CheckedCluster.simulate(seed, LARGE, cluster -> run(cluster, seed));
+  @Test
+  void everyPromiseIsKeptInALargeCluster() {
+    Seeds.run(
+        1,
+        LARGE,
+        Set.of(),
+        (cluster, seed) -> {
+          run(cluster, seed);
+          return Set.of();
+        });
   }
 
   private static void run(CheckedCluster cluster, long seed) {

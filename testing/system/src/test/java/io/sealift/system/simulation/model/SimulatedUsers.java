@@ -22,7 +22,7 @@ import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -26,7 +26,7 @@ import io.sealift.protocol.api.VersionApi.RuleTarget;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

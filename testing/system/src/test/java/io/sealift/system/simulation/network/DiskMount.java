@@ -1,8 +1,8 @@
 package io.sealift.system.simulation.network;
 
 import io.sealift.system.simulation.network.SimulatedDisk.Access;
-import io.sealift.testing.simulation.ProcessKilledError;
-import io.sealift.testing.simulation.SimulatedProcess;
+import io.sealift.system.simulation.runtime.ProcessKilledError;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

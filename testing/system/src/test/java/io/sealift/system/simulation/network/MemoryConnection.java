@@ -14,7 +14,7 @@ import io.sealift.net.http.ResponseHead;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.security.tls.TlsCertificate;
-import io.sealift.testing.simulation.SimulatedProcess;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

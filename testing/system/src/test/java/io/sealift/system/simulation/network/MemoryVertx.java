@@ -2,7 +2,7 @@ package io.sealift.system.simulation.network;
 
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.security.tls.TlsCertificate;
-import io.sealift.testing.simulation.SimulatedProcess;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;

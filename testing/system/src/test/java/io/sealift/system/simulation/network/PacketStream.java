@@ -1,8 +1,8 @@
 package io.sealift.system.simulation.network;
 
-import io.sealift.testing.simulation.SimulatedMachine;
-import io.sealift.testing.simulation.SimulatedProcess;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.SimulatedMachine;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;

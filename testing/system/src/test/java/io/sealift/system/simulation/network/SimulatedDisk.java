@@ -1,7 +1,7 @@
 package io.sealift.system.simulation.network;
 
-import io.sealift.testing.simulation.SimulatedProcess;
-import io.sealift.testing.simulation.Simulation;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
+import io.sealift.system.simulation.runtime.Simulation;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.sealift.system.simulation.office;
 
-import io.sealift.testing.simulation.MemoryBroker;
-import io.sealift.testing.simulation.SimulatedProcess;
+import io.sealift.system.simulation.runtime.MemoryBroker;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.sealift.system.simulation.office;
 
 import io.sealift.net.kafka.TopicWriter;
-import io.sealift.testing.simulation.SimulatedProcess;
+import io.sealift.system.simulation.runtime.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.sealift.system.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.simulation.runtime.SimulatedMachine;
 import io.sealift.system.simulation.site.SimulatedSite;
-import io.sealift.testing.simulation.SimulatedMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.sealift.testing.simulation;
+package io.sealift.system.simulation.runtime;
 
 /** Unwinds a thread of a killed process, because Java cannot stop a thread. */
 public final class ProcessKilledError extends Error {

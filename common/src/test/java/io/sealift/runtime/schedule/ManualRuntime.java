@@ -1,10 +1,6 @@
-package io.sealift.testing;
+package io.sealift.runtime.schedule;
 
 import io.sealift.model.IdSource;
-import io.sealift.runtime.schedule.RoleRuntime;
-import io.sealift.runtime.schedule.SystemRuntime;
-import io.sealift.runtime.schedule.Time;
-import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,4 +1,4 @@
-package io.sealift.testing.simulation;
+package io.sealift.system.simulation.runtime;
 
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicClients;

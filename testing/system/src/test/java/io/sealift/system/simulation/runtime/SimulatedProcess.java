@@ -1,4 +1,4 @@
-package io.sealift.testing.simulation;
+package io.sealift.system.simulation.runtime;
 
 import io.sealift.model.IdSource;
 import io.sealift.runtime.schedule.RoleRuntime;
