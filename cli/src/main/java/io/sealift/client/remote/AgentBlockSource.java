@@ -17,6 +17,7 @@ import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.runtime.schedule.Backoff;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
@@ -205,7 +206,8 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
       image.agentFails(problem);
     }
     if (tries > 1) {
-      TimeUnit.NANOSECONDS.sleep(Backoff.CONNECTION.after(tries - 1).toNanos());
+      TimeUnit.NANOSECONDS.sleep(
+          Backoff.CONNECTION.withJitter(tries - 1, ThreadLocalRandom.current()).toNanos());
     }
   }
 

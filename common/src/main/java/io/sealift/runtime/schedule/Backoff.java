@@ -88,6 +88,19 @@ public enum Backoff {
     return Duration.ofNanos(nanos / 2 + random.nextLong(nanos));
   }
 
+  /**
+   * Returns 0.5 to 1 times the pause, for code that has no random numbers or asks repeatedly. Equal
+   * arguments give equal pauses. The first pause stays whole, because it often is the timeout for
+   * an answer.
+   *
+   * @param retried names the retried object, such as a region or a task
+   */
+  public Duration withStableJitter(int tries, String retried) {
+    // Fibonacci hashing, because similar names such as shop-1 and shop-2 have similar hash codes.
+    int fraction = ((retried + tries).hashCode() * 0x9E3779B9) >>> 24;
+    return tries <= 1 ? first : Duration.ofMillis(after(tries).toMillis() * (257 + fraction) / 512);
+  }
+
   public Duration longest() {
     return longest;
   }

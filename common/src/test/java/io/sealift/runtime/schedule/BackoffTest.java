@@ -30,4 +30,14 @@ class BackoffTest {
         .isFalse();
     assertThat(new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR).isOver()).isFalse();
   }
+
+  @Test
+  void stableJitterSpreadsSitesWithSimilarNames() {
+    var seconds =
+        IntStream.range(0, 30)
+            .mapToObj(site -> Backoff.TASK.withStableJitter(9, "shop-" + site).toSeconds())
+            .distinct();
+
+    assertThat(seconds).hasSizeGreaterThan(5).allMatch(pause -> pause >= 8 && pause <= 16);
+  }
 }

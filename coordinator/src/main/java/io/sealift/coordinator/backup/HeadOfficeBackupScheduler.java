@@ -58,7 +58,7 @@ final class HeadOfficeBackupScheduler {
   private final BackupSource source;
   private final ClusterStateReplica view;
   private final InstantSource steady;
-  private final RetryTimer attempts = new RetryTimer();
+  private final RetryTimer attempts = new RetryTimer("head office");
   private Optional<Instant> dueSince = Optional.empty();
   private Optional<String> failure = Optional.empty();
   private Instant pausedUntil = Instant.MIN;

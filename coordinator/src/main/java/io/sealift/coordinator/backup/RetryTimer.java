@@ -11,6 +11,12 @@ final class RetryTimer {
   private Optional<Object> last = Optional.empty();
   private Instant nextAt = Instant.MIN;
   private int tries;
+  private final String owner;
+
+  /** Timers of different owners, such as regions, get different jitter. */
+  RetryTimer(String owner) {
+    this.owner = owner;
+  }
 
   /**
    * Returns whether the backoff has elapsed, and if so, starts the next one.
@@ -25,7 +31,7 @@ final class RetryTimer {
     } else if (steady.isBefore(nextAt)) {
       return false;
     }
-    nextAt = steady.plus(Backoff.BACKUP.after(++tries));
+    nextAt = steady.plus(Backoff.BACKUP.withStableJitter(++tries, owner));
     return true;
   }
 

@@ -46,8 +46,8 @@ final class SiteBackupSynchronizer {
   private final BackupDirectory directory;
 
   private final SiteTokenBucket budget = SiteTokenBucket.ofBackups();
-  private final RetryTimer requests = new RetryTimer();
-  private final RetryTimer pieces = new RetryTimer();
+  private final RetryTimer requests;
+  private final RetryTimer pieces;
   private final AtomicReference<Optional<KeyRingSaved>> arrived =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<BackupsChecked> report;
@@ -59,6 +59,8 @@ final class SiteBackupSynchronizer {
 
   SiteBackupSynchronizer(Region region, CoordinatorDataDirectory files) {
     this.region = region;
+    this.requests = new RetryTimer(region.region().value());
+    this.pieces = new RetryTimer(region.region().value());
     this.reportFile =
         StateFile.shared(
             files.backupsOf(region.region()).resolve("report.json"), SavedReport.class);

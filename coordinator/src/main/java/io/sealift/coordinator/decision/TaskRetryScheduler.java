@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.schedule.Backoff;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -158,8 +159,13 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
         isOff ? engineTime() : task.outage().map(AgentTask.Outage::since).orElse(engineTime());
     if (since.plus(EnginePolicy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {
       AgentTask.Outage outage = new AgentTask.Outage(code, reason, since);
-      Backoff pauses = code == FailureCode.NEEDS_UPGRADE ? Backoff.UPGRADE : Backoff.TASK;
-      changes().put(task.blockedBy(outage, engineTime().plus(pauses.after(task.dispatch()))));
+
+      // An outage stops the tasks of many sites at once, so their retries need jitter.
+      Duration pause =
+          code == FailureCode.NEEDS_UPGRADE
+              ? Backoff.UPGRADE.after(task.dispatch())
+              : Backoff.TASK.withStableJitter(task.dispatch(), task.key());
+      changes().put(task.blockedBy(outage, engineTime().plus(pause)));
       return true;
     }
     return false;

@@ -188,7 +188,7 @@ public final class DecisionEngine implements AutoCloseable {
     try {
       run();
     } catch (RuntimeException | Error defect) {
-      failure = "internal error: " + defect;
+      fail("internal error: " + defect);
       throw defect;
     } finally {
       stopped.countDown();

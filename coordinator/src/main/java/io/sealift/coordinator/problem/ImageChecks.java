@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
@@ -189,16 +190,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     ImageVersions named = new ImageVersions(state, lost.version().nameId());
     List<Image> sources = named.images(lost.version()).filter(named::isUsable).toList();
     if (sources.isEmpty()) {
-      return Remedy.of(
-          "no region has a usable copy; import its file as %s, or give it up"
-              .formatted(lost.version()),
-          "image delete",
-          regionsIfLostEverywhere(lost).size() > 1
-                  && named
-                      .images(lost.version())
-                      .allMatch(image -> image.status() == ImageStatus.LOST)
-              ? lost.version()
-              : lost.imageId());
+      return givingUp(named, lost);
     }
     return sources.stream().allMatch(source -> isLinkClosed.test(source.region(), lost.region()))
         ? Remedy.of(
@@ -210,6 +202,21 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
             "--region",
             lost.region())
         : repair("delete each, or repair it", lost);
+  }
+
+  /** Chooses a command that is not refused: a pin or a rule protects a version's last image. */
+  private Remedy givingUp(ImageVersions named, Image lost) {
+    VersionId version = lost.version();
+    String purpose = "no region has a usable copy; import its file as %s, or ".formatted(version);
+    boolean isGone = named.images(version).allMatch(image -> image.status() == ImageStatus.LOST);
+    if (isGone && Version.of(state, version).pinned()) {
+      return Remedy.of(purpose + "unpin it, and then give it up", "image unpin", version);
+    }
+    boolean needsWholeVersion = named.rule().isPresent() || named.images(version).count() > 1;
+    return Remedy.of(
+        purpose + "give it up",
+        "image delete",
+        isGone && needsWholeVersion ? version : lost.imageId());
   }
 
   private static Remedy repair(String purpose, Image image) {

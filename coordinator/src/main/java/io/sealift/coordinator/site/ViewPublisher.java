@@ -159,7 +159,9 @@ public final class ViewPublisher {
     }
     Instant since = site.awaitedSince.orElse(now);
     site.awaitedSince = Optional.of(since);
-    if (Duration.between(since, now).abs().compareTo(Backoff.VIEW.after(site.resends + 1)) > 0) {
+
+    Duration pause = Backoff.VIEW.withStableJitter(site.resends + 1, region.value());
+    if (Duration.between(since, now).abs().compareTo(pause) > 0) {
       site.awaitedSince = Optional.of(now);
       site.resends++;
       site.resendHead();

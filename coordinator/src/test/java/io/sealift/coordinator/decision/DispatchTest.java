@@ -266,9 +266,10 @@ class DispatchTest {
     cluster.accepted(ACME, new Command.SubmitCopy(copy("t", cluster.image(0), to(SOUTH))));
     for (long pause : List.of(500, 1_000, 2_000, 4_000)) {
       cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.SOURCE_UNREACHABLE);
-      cluster.pass(Duration.ofMillis(pause - 1));
+      // Jitter shortens a pause by less than half.
+      cluster.pass(Duration.ofMillis(pause / 2));
       assertThat(cluster.tasks).isEmpty();
-      cluster.pass(Duration.ofMillis(1));
+      cluster.pass(Duration.ofMillis(pause / 2));
       assertThat(cluster.tasks).hasSize(1);
     }
   }

@@ -366,7 +366,8 @@ class SiteViewTest {
       cluster.now = cluster.now.plusSeconds(1);
     }
 
-    assertThat(resentAfter).containsExactly(6, 17, 38);
+    // The pauses have 5, 10 and 20 seconds, less this region's jitter.
+    assertThat(resentAfter).containsExactly(6, 16, 31);
   }
 
   @Test

@@ -74,11 +74,11 @@ public final class AttemptContext implements StopSignal {
     return head;
   }
 
-  /** The id of this attempt, which is part of its files' names. */
   public RoleRuntime runtime() {
     return dependencies.runtime();
   }
 
+  /** The id of this attempt, which is part of its files' names. */
   public AttemptId attempt() {
     return attempt;
   }

@@ -117,7 +117,17 @@ public final class TaskConsumer implements AutoCloseable {
   }
 
   public void start() {
-    fetcher = CompletableFuture.runAsync(fetching, runtime.threads("task-fetcher"));
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    fetcher = ended;
+    runtime.start(
+        "task-fetcher",
+        () -> {
+          try {
+            fetching.run();
+          } finally {
+            ended.complete(null);
+          }
+        });
   }
 
   /** Notifies the consumer that the task topic was deleted and created again. Returns at once. */

@@ -1,7 +1,8 @@
 package io.sealift.agent.intake;
 
 import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.runtime.schedule.Time;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RoleRuntime;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -28,10 +29,10 @@ public final class TaskFetcher implements Runnable {
 
   private static final long HEALTH_CHECK_MILLIS = 500;
   private static final String PART = "taking tasks";
-  private static final long PAUSE_AFTER_ERROR_MILLIS = 2_000;
+  private static final long PAUSE_AFTER_RELEASE_MILLIS = 2_000;
 
   private final AgentKafka kafka;
-  private final Time time;
+  private final RoleRuntime runtime;
   private final Workers workers;
   private final CountDownLatch stopped;
   private final KafkaHealth health;
@@ -57,14 +58,14 @@ public final class TaskFetcher implements Runnable {
    */
   public TaskFetcher(
       AgentKafka kafka,
-      Time time,
+      RoleRuntime runtime,
       Workers workers,
       CountDownLatch stopped,
       KafkaHealth health,
       IdleState pace) {
     this.pace = pace;
     this.kafka = kafka;
-    this.time = time;
+    this.runtime = runtime;
     this.workers = workers;
     this.stopped = stopped;
     this.health = health;
@@ -76,7 +77,7 @@ public final class TaskFetcher implements Runnable {
       while (stopped.getCount() > 0) {
         // Join the share group only while the agent is not resting, because each member sends a
         // heartbeat every 5 s.
-        if (time.awaitDone(pace.busy(), REST) && stopped.getCount() > 0) {
+        if (runtime.awaitDone(pace.busy(), REST) && stopped.getCount() > 0) {
           consume();
         }
       }
@@ -124,12 +125,12 @@ public final class TaskFetcher implements Runnable {
     } catch (RuntimeException | Error e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot take tasks, trying again");
       health.report(PART, e.toString());
-      pause(PAUSE_AFTER_ERROR_MILLIS);
+      pause(Backoff.CONNECTION.withJitter(Integer.MAX_VALUE, runtime.random()).toMillis());
     }
   }
 
   private void pause(long millis) throws InterruptedException {
-    boolean stop = time.await(stopped::await, Duration.ofMillis(millis));
+    boolean stop = runtime.await(stopped::await, Duration.ofMillis(millis));
     LOGGER.atTrace().addKeyValue("stopped", stop).log("taking tasks again");
   }
 
@@ -143,7 +144,7 @@ public final class TaskFetcher implements Runnable {
     if (outcome == AcknowledgeType.RELEASE) {
       // Hand the record back to Kafka, then pause so that another agent can fetch it.
       queue.commit();
-      pause(PAUSE_AFTER_ERROR_MILLIS);
+      pause(PAUSE_AFTER_RELEASE_MILLIS);
     }
   }
 }

@@ -221,7 +221,8 @@ public final class LinkProbeScheduler implements AutoCloseable {
       boolean isUsed = peers.map(list -> list.used().contains(source)).orElse(true);
       return isResting
           ? AgentMessage.RESTING_REPEAT
-          : Backoff.PROBE.after(isUsed ? 1 : last.failures());
+          : Backoff.PROBE.withStableJitter(
+              isUsed ? 1 : last.failures(), own.region() + ">" + source);
     }
     // A failed request marks the source's agents as down. Copies that succeed need no probe.
     return sources.live(source).isEmpty() && !isResting ? LinkProbeResult.INTERVAL : UNUSED;

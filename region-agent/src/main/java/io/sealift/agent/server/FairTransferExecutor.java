@@ -98,5 +98,8 @@ final class FairTransferExecutor implements AutoCloseable {
 
   private synchronized void setBusy(boolean isBusy) {
     var unused = isBusy ? busy.add(Thread.currentThread()) : busy.remove(Thread.currentThread());
+    if (isBusy && isClosed) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -10,10 +10,11 @@ import org.junit.jupiter.api.Test;
 class CopySimulationTest {
   private static final String CANCELLED = "a cancel came before its copy was done";
   private static final String OVER_KAFKA = "a request over Kafka was accepted";
+  static final Set<String> SITUATIONS = Set.of(CANCELLED, OVER_KAFKA);
 
   @Test
   void whateverGoesWrongEveryPromiseIsKept() {
-    Seeds.run(5, CheckedCluster.Size.USUAL, Set.of(CANCELLED, OVER_KAFKA), CopySimulationTest::run);
+    Seeds.run(5, CheckedCluster.Size.USUAL, SITUATIONS, CopySimulationTest::run);
   }
 
   static Set<Object> run(CheckedCluster cluster, long seed) {

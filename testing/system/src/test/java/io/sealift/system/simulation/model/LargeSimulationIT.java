@@ -59,4 +59,10 @@ class LargeSimulationIT {
           .isGreaterThan(LARGE.images());
     }
   }
+
+  @Test
+  void everyPromiseIsKeptWithManyAgentsInEachRegion() {
+    var size = new CheckedCluster.Size(CheckedCluster.Size.USUAL.regions(), 12, 2, 400, 0, 0);
+    Seeds.run(1, size, Set.of(), CopySimulationTest::run);
+  }
 }

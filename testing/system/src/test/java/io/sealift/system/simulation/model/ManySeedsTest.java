@@ -1,6 +1,6 @@
 package io.sealift.system.simulation.model;
 
-import java.util.Set;
+import java.util.EnumSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,21 +14,34 @@ class ManySeedsTest {
 
   @Test
   void copiesKeepEveryPromise() {
-    Seeds.run(SEEDS, CheckedCluster.Size.USUAL, Set.of(), CopySimulationTest::run);
+    Seeds.run(
+        SEEDS, CheckedCluster.Size.USUAL, CopySimulationTest.SITUATIONS, CopySimulationTest::run);
   }
 
   @Test
   void damageIsRepaired() {
-    Seeds.run(SEEDS, CheckedCluster.Size.USUAL, Set.of(), RepairSimulationTest::run);
+    Seeds.run(
+        SEEDS,
+        CheckedCluster.Size.USUAL,
+        RepairSimulationTest.SITUATIONS,
+        RepairSimulationTest::run);
   }
 
   @Test
   void restoresLoseNothing() {
-    Seeds.run(SEEDS, CheckedCluster.Size.USUAL, Set.of(), RestoreSimulationTest::run);
+    Seeds.run(
+        SEEDS,
+        CheckedCluster.Size.USUAL,
+        RestoreSimulationTest.SITUATIONS,
+        RestoreSimulationTest::run);
   }
 
   @Test
   void versionsKeepTheirInvariants() {
-    Seeds.run(SEEDS, VersionSimulationTest.SIZE, Set.of(), VersionSimulationTest::run);
+    Seeds.run(
+        SEEDS,
+        VersionSimulationTest.SIZE,
+        EnumSet.allOf(VersionModel.Seen.class),
+        VersionSimulationTest::run);
   }
 }

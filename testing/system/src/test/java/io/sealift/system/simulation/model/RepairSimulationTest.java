@@ -8,10 +8,11 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 class RepairSimulationTest {
   private static final String REPAIRED = "a disk was repaired";
+  static final Set<String> SITUATIONS = Set.of(REPAIRED);
 
   @Test
   void allDamageIsFoundAndRepairedWhereAHealthyCopyExists() {
-    Seeds.run(2, CheckedCluster.Size.USUAL, Set.of(REPAIRED), RepairSimulationTest::run);
+    Seeds.run(2, CheckedCluster.Size.USUAL, SITUATIONS, RepairSimulationTest::run);
   }
 
   static Set<String> run(CheckedCluster cluster, long seed) {

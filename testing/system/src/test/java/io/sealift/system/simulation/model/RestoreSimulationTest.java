@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 class RestoreSimulationTest {
   private static final String SUCCEEDED = "a target succeeded after the backup";
   private static final String WITHDRAWN = "a right was withdrawn after the backup";
+  static final Set<String> SITUATIONS = Set.of(SUCCEEDED, WITHDRAWN);
 
   @Test
   void noImageIsLostAndNoWithdrawnRightWorks() {
-    Seeds.run(
-        3, CheckedCluster.Size.USUAL, Set.of(SUCCEEDED, WITHDRAWN), RestoreSimulationTest::run);
+    Seeds.run(3, CheckedCluster.Size.USUAL, SITUATIONS, RestoreSimulationTest::run);
   }
 
   static Set<String> run(CheckedCluster cluster, long seed) {

@@ -56,6 +56,9 @@ final class MountedChannel extends FileChannel {
 
   @Override
   public int write(ByteBuffer bytes, long position) throws IOException {
+    if (position == 0) {
+      mount.disk().salts.headWritten(real, bytes);
+    }
     return changed(to(Access.GROW).write(bytes, position));
   }
 

@@ -32,6 +32,7 @@ public final class SimulatedDisk {
     GROW
   }
 
+  final SaltCheck salts;
   private final Simulation simulation;
   private final Map<SimulatedProcess, DiskMount> mounts = new HashMap<>();
   private Predicate<Path> hanging = file -> false;
@@ -44,6 +45,7 @@ public final class SimulatedDisk {
 
   public SimulatedDisk(Simulation simulation) {
     this.simulation = simulation;
+    this.salts = new SaltCheck(simulation);
   }
 
   /** Returns the path under which the process uses a real file or directory. */

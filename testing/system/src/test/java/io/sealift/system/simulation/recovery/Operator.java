@@ -218,6 +218,10 @@ public final class Operator {
                 office.call(VersionApi.LOOK_UP_IMAGE, lookup).image().imageId()),
             new ImageApi.ImageRepair(Optional.empty()));
       }
+      case "image unpin" ->
+          office.call(
+              VersionApi.UNPIN_VERSION,
+              new VersionApi.VersionChange(remedy.arguments().get(0), Optional.empty()));
       case "image delete" -> delete(remedy.arguments().get(0));
       default -> {
         return;

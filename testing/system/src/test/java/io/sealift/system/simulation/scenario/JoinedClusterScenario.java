@@ -81,7 +81,7 @@ abstract class JoinedClusterScenario {
     return key;
   }
 
-  private static byte[] disk(int build) {
+  static byte[] disk(int build) {
     byte[] disk = new byte[600 << 10];
     new SplittableRandom(build).nextBytes(disk);
     return disk;

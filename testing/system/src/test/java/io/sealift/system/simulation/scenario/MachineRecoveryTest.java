@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
 import io.sealift.model.KeyRingId;
 import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.system.simulation.SimulatedImages;
 import io.sealift.system.simulation.recovery.SafeBackups;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,5 +60,23 @@ class MachineRecoveryTest extends JoinedClusterScenario {
     awaitEverywhere(1);
     awaitNoProblem();
     assertThat(KeyRingBackupCopy.read(shop().keyRingLocator()).ringId()).isEqualTo(ring);
+  }
+
+  @Test
+  void theRemediesGiveUpAPinnedLatestVersionThatHasLostItsOnlyCopy() throws Exception {
+    replicate(Map.of("targets", List.of(Map.of("region", "shop"))));
+    new SimulatedImages(cluster).importDisk(WEB.name(), shop().region(), disk(2));
+    cluster.await("the shop has web:2", () -> availableAt(shop(), 2).isPresent(), TIMEOUT);
+    office.call(VersionApi.PIN_VERSION, new VersionApi.VersionChange("web:2", Optional.empty()));
+    cluster.run(Duration.ofMinutes(1));
+    operator.replaceBranch(shop());
+    awaitAt(shop(), 1);
+
+    awaitProblem("image unpin");
+    operator.followRemedies();
+    awaitProblem("image delete");
+    operator.followRemedies();
+
+    awaitNoProblem();
   }
 }

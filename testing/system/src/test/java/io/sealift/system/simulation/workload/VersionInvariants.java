@@ -3,9 +3,11 @@ package io.sealift.system.simulation.workload;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.model.RegionId;
+import io.sealift.model.StoreId;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.system.simulation.runtime.Simulation;
 import io.sealift.system.simulation.workload.VersionList.Row;
@@ -49,6 +51,8 @@ final class VersionInvariants implements Feature {
   private VersionList before = VersionList.EMPTY;
   private VersionList after = VersionList.EMPTY;
   private boolean wasRestored;
+  private final Map<RegionId, StoreId> stores = new HashMap<>();
+  private final Set<RegionId> withNewStore = new HashSet<>();
 
   VersionInvariants(World world, Requests requests) {
     this.world = world;
@@ -66,6 +70,7 @@ final class VersionInvariants implements Feature {
     before = after;
     after = VersionList.of(world.state());
     recordTimes();
+    recordStores();
     if (!after.equals(before)) {
       after.rows().values().stream()
           .filter(row -> !before.rows().containsValue(row))
@@ -82,6 +87,15 @@ final class VersionInvariants implements Feature {
     absentSince
         .keySet()
         .removeIf(region -> !wasRestored && RegionAbsence.of(world.state(), region).isEmpty());
+  }
+
+  private void recordStores() {
+    withNewStore.clear();
+    for (RegionStore store : world.state().all(RegionStore.class, RegionStore.KIND)) {
+      if (!store.storeId().equals(stores.put(store.region(), store.storeId()))) {
+        withNewStore.add(store.region());
+      }
+    }
   }
 
   private void recordTimes() {
@@ -210,8 +224,10 @@ final class VersionInvariants implements Feature {
       require(
           eitherRule(rule -> newer.size() >= rule.keep().orElse(Integer.MAX_VALUE)),
           kept + "as one of the newest releases");
+      // Accepting a new store makes the old images lost, so they are of no use to the region.
       require(
-          newer.stream().anyMatch(other -> other.stored().contains(region)),
+          withNewStore.contains(region)
+              || newer.stream().anyMatch(other -> other.stored().contains(region)),
           kept + "as the region's newest release");
     }
     world.happened("retention deletes an image");
