@@ -333,7 +333,12 @@ final class EngineOwnerSession implements AutoCloseable {
     if (changes.isEmpty() && inputs.deadLetters().isEmpty() && !offsetsDue) {
       return false;
     }
-    effects.afterLoss(changes);
+    if (OutboxMessageFactory.newLoss(changes).isPresent()) {
+      // An owner that was replaced during a stall takes its successor's decisions for lost ones.
+      // Kafka must fence it before it replaces the administrator's key file, which has no undo.
+      journal.append(Map.of(), KafkaJournal.ownershipProbe());
+      effects.afterLoss(changes);
+    }
     if (changes.records().keySet().stream().anyMatch(JournalRevision::affectsViews)) {
       changes.put(JournalRevision.of(changes.state()).next());
     }

@@ -159,6 +159,18 @@ public final class KafkaJournal implements Journal {
     requireWhole(end);
   }
 
+  /**
+   * Returns a message that all readers ignore. Appending it fails unless the writer still owns the
+   * engine.
+   */
+  static Outbox ownershipProbe() {
+    return new Outbox(
+        List.of(record(Topics.ARCHIVE, FENCE, null, EngineGeneration.NONE)),
+        List.of(),
+        Map.of(),
+        Instant.MAX);
+  }
+
   private void requireWhole(long end) throws UnusableJournalException {
     if (firstAppended < end) {
       throw new UnusableJournalException(

@@ -84,16 +84,23 @@ public final class OutboxMessageFactory {
     default void renewKey() {}
   }
 
+  /** Describes the loss of journal records that this batch has detected, if there is one. */
+  static Optional<String> newLoss(BatchChanges changes) {
+    Optional<Instant> at = Restore.of(changes.state()).map(Restore::at);
+    return Restore.unconfirmedLoss(changes.state())
+        .filter(
+            loss ->
+                changes.before(BatchChanges.Savepoint.START, Restore.class).values().stream()
+                    .anyMatch(before -> !before.map(Restore::at).equals(at)));
+  }
+
   /**
    * Gives the administrator a new access key if the batch has detected lost journal records. The
    * old key cannot be trusted, because one of the lost records may have disabled it.
    */
   void afterLoss(BatchChanges changes) {
-    Optional<String> loss = Restore.unconfirmedLoss(changes.state());
-    Optional<Instant> at = Restore.of(changes.state()).map(Restore::at);
-    if (loss.isPresent()
-        && changes.before(BatchChanges.Savepoint.START, Restore.class).values().stream()
-            .anyMatch(before -> !before.map(Restore::at).equals(at))) {
+    Optional<String> loss = newLoss(changes);
+    if (loss.isPresent()) {
       LOGGER
           .atError()
           .addKeyValue("reason", loss.get())

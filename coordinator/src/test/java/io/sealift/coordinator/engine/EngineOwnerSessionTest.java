@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
@@ -16,6 +17,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.TestSigner;
@@ -33,8 +35,10 @@ import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
@@ -73,6 +77,7 @@ class EngineOwnerSessionTest {
   private final PickyJournal journal = new PickyJournal();
   private final EngineOwnerSession ownership = ownership();
   private final Map<TopicPartition, List<ConsumerRecord<String, byte[]>>> coming = new HashMap<>();
+  private int renewedKeys;
 
   /** Takes no batch in which the poison is. */
   private static final class PickyJournal implements Journal {
@@ -80,6 +85,7 @@ class EngineOwnerSessionTest {
     final List<ProducerRecord<String, byte[]>> messages = new ArrayList<>();
     final Map<TopicPartition, Long> offsets = new HashMap<>();
     int batches;
+    boolean isFenced;
 
     @Override
     public ClaimResult claim(String coordinatorId) {
@@ -90,7 +96,7 @@ class EngineOwnerSessionTest {
     @Override
     public void append(Map<String, Optional<Entity>> records, Outbox outbox)
         throws AppendRefusedException, JournalAccessLostException {
-      if (records.toString().contains(OUTAGE)) {
+      if (isFenced || records.toString().contains(OUTAGE)) {
         throw new JournalAccessLostException("Kafka does not answer", new IOException());
       }
       if (records.toString().contains(POISON)) {
@@ -125,6 +131,11 @@ class EngineOwnerSessionTest {
               @Override
               public AccountId accountId() {
                 return ACCOUNT;
+              }
+
+              @Override
+              public void renewKey() {
+                renewedKeys++;
               }
 
               @Override
@@ -355,5 +366,35 @@ class EngineOwnerSessionTest {
     assertThat(refusal("c-1")).isEmpty();
     assertThat(refusal("c-2")).isEmpty();
     assertThat(setAside()).isEqualTo(1);
+  }
+
+  private void aSiteShowsAnUnknownTerm() {
+    var position = new JournalPosition(JournalRevision.journal(journal.state), "successor", 99);
+    var signed =
+        new SignedJournalPosition(
+            position, TestSigner.SIGNER.sign(SignedJournalPosition.PURPOSE, position.text()));
+    var agent =
+        TestAgents.agent("agent-1", SOUTH, 1, 1, Instant.now()).withSeen(Optional.of(signed));
+    comes(
+        new TopicPartition(Topics.agents(SOUTH), 0),
+        "agent-1",
+        JsonMessageCodec.of(AgentMessage.class).encode(agent));
+  }
+
+  @Test
+  void aReplacedOwnerDoesNotTakeItsSuccessorsDecisionsForLostOnes() throws Exception {
+    journal.isFenced = true;
+    aSiteShowsAnUnknownTerm();
+
+    assertThatThrownBy(this::step).isInstanceOf(JournalAccessLostException.class);
+    assertThat(renewedKeys).isZero();
+  }
+
+  @Test
+  void aRealLossRenewsTheAdministratorsKey() throws Exception {
+    aSiteShowsAnUnknownTerm();
+    step();
+
+    assertThat(renewedKeys).isOne();
   }
 }

@@ -52,9 +52,10 @@ final class MemoryKafka {
   /**
    * Returns the clients of a process.
    *
-   * @param crash kills the process, when a commit fault calls for that
+   * @param crash kills the process, when a commit fault calls for that; null for a process without
+   *     commit faults
    */
-  KafkaClients clients(SimulatedProcess process, Runnable crash) {
+  KafkaClients clients(SimulatedProcess process, @Nullable Runnable crash) {
     return new KafkaClients() {
       @Override
       public KafkaSettings settings() {

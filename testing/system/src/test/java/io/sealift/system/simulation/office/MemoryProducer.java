@@ -19,6 +19,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A producer on a {@link MemoryKafka}, with transactions and their faults. Kafka's mock supplies
@@ -35,7 +36,7 @@ final class MemoryProducer extends MockProducer<String, byte[]> {
 
   private final MemoryKafka kafka;
   private final SimulatedProcess process;
-  private final Runnable crash;
+  private final @Nullable Runnable crash;
   private final TopicWriter writer;
   private final List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
   private final List<CompletableFuture<RecordMetadata>> results = new ArrayList<>();
@@ -43,7 +44,7 @@ final class MemoryProducer extends MockProducer<String, byte[]> {
   /** Zero for a producer without transactions. */
   private int epoch;
 
-  MemoryProducer(MemoryKafka kafka, SimulatedProcess process, Runnable crash) {
+  MemoryProducer(MemoryKafka kafka, SimulatedProcess process, @Nullable Runnable crash) {
     this.kafka = kafka;
     this.process = process;
     this.crash = crash;
@@ -98,7 +99,7 @@ final class MemoryProducer extends MockProducer<String, byte[]> {
       throw new ProducerFencedException("a newer producer has the same transactional id");
     }
     Outcome outcome =
-        kafka.drawCommitFault()
+        kafka.drawCommitFault() && crash != null
             ? kafka.simulation.pick(
                 List.of(Outcome.REQUEST_LOST, Outcome.ANSWER_LOST, Outcome.CRASH_AFTER_COMMIT))
             : Outcome.COMMITTED;
@@ -109,7 +110,7 @@ final class MemoryProducer extends MockProducer<String, byte[]> {
       }
     }
     if (outcome == Outcome.CRASH_AFTER_COMMIT) {
-      crash.run();
+      Objects.requireNonNull(crash).run();
     }
     if (outcome != Outcome.COMMITTED) {
       kafka.simulation.note("commit of %s: %s".formatted(process, outcome));

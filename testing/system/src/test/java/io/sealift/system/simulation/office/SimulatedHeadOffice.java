@@ -250,7 +250,7 @@ public final class SimulatedHeadOffice {
 
   /** Returns the journal as {@code sealift restore} reads and writes it. */
   public JournalTopicClient journal() {
-    return new JournalTopicClient(kafka.clients(operator, () -> {}), operator);
+    return new JournalTopicClient(kafka.clients(operator, null), operator);
   }
 
   /** Returns the problems that a coordinator shows. One must serve. */

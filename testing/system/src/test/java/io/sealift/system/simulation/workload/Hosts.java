@@ -93,6 +93,16 @@ final class Hosts implements Feature {
               .newestFirst()
               .filter(row -> row.status() == Status.WITHDRAWN || row.status() == Status.SKIPPED)
               .forEach(row -> history.takenBack.add(row.number()));
+          // A restore can turn a release into a version that awaits approval. The rollback of a
+          // later version then also takes it from the hosts outside the pilots.
+          versions
+              .waiting()
+              .filter(row -> row.status() == Status.READY && !offer.contains(row.number()))
+              .filter(
+                  row ->
+                      versions.rows().tailMap(row.number()).values().stream()
+                          .anyMatch(later -> later.status() == Status.WITHDRAWN))
+              .forEach(row -> history.takenBack.add(row.number()));
           history.lastOffer = offer;
         });
   }

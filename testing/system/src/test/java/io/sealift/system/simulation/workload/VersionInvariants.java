@@ -7,7 +7,6 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.model.RegionId;
-import io.sealift.model.StoreId;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.system.simulation.runtime.Simulation;
 import io.sealift.system.simulation.workload.VersionList.Row;
@@ -51,7 +50,7 @@ final class VersionInvariants implements Feature {
   private VersionList before = VersionList.EMPTY;
   private VersionList after = VersionList.EMPTY;
   private boolean wasRestored;
-  private final Map<RegionId, StoreId> stores = new HashMap<>();
+  private final Map<RegionId, Optional<RegionStore>> stores = new HashMap<>();
   private final Set<RegionId> withNewStore = new HashSet<>();
 
   VersionInvariants(World world, Requests requests) {
@@ -91,9 +90,14 @@ final class VersionInvariants implements Feature {
 
   private void recordStores() {
     withNewStore.clear();
-    for (RegionStore store : world.state().all(RegionStore.class, RegionStore.KIND)) {
-      if (!store.storeId().equals(stores.put(store.region(), store.storeId()))) {
-        withNewStore.add(store.region());
+    for (RegionId region : world.state().regions()) {
+      Optional<RegionStore> store =
+          world
+              .state()
+              .find(RegionStore.class, RegionStore.KIND + region)
+              .map(RegionStore::present);
+      if (!store.equals(stores.put(region, store))) {
+        withNewStore.add(region);
       }
     }
   }
