@@ -96,4 +96,18 @@ public abstract class JobJournalContract {
       }
     }
   }
+
+  @Test
+  void onlyTheOwnerCanAppendTheProbe() throws Exception {
+    try (Journal deposed = open();
+        Journal owner = open()) {
+      deposed.claim("coordinator-1");
+      owner.claim("coordinator-2");
+
+      assertThatThrownBy(() -> deposed.append(Map.of(), KafkaJournal.ownershipProbe()))
+          .isInstanceOf(JournalAccessLostException.class);
+      owner.append(Map.of(), KafkaJournal.ownershipProbe());
+      owner.append(put(FIRST), Outbox.EMPTY);
+    }
+  }
 }
