@@ -72,8 +72,8 @@ class RuntimeRulesTest {
           "IncusPlatform",
           "ProxmoxPlatform",
           "ProcessOutputCollector",
-          // These identify and measure the real machine.
-          "AgentIdLock",
+          // This measures the real processor.
+
           "CipherSelfTest");
 
   @Test

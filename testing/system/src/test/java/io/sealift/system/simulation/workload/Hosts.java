@@ -103,6 +103,12 @@ final class Hosts implements Feature {
                       versions.rows().tailMap(row.number()).values().stream()
                           .anyMatch(later -> later.status() == Status.WITHDRAWN))
               .forEach(row -> history.takenBack.add(row.number()));
+          if (wasRestored
+              && versions.row(history.current).isEmpty()
+              && versions.latest() > history.current) {
+            // Retention may delete a version after a restore has forgotten its release.
+            history.takenBack.add(history.current);
+          }
           history.lastOffer = offer;
         });
   }
