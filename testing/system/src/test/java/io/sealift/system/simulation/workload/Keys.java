@@ -1,6 +1,8 @@
 package io.sealift.system.simulation.workload;
 
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.model.KeyId;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Empty;
@@ -27,7 +29,7 @@ final class Keys implements Feature {
   @Override
   public List<Action> actions() {
     return List.of(
-        new Action("use a new key", 2, this::useNewKey),
+        new Action("use a new key", 2, () -> useNewKey(world.anySite().region().value())),
         new Action("rotate a key", () -> changeAny(KeyState.ENABLED, "rotate", KeyApi.ROTATE_KEY)),
         new Action(
             "disable a key", 2, () -> changeAny(KeyState.ENABLED, "disable", KeyApi.DISABLE_KEY)),
@@ -35,8 +37,7 @@ final class Keys implements Feature {
             "enable a key", 2, () -> changeAny(KeyState.DISABLED, "enable", KeyApi.ENABLE_KEY)));
   }
 
-  private boolean useNewKey() throws InterruptedException {
-    String region = world.anySite().region().value();
+  private boolean useNewKey(String region) throws InterruptedException {
     Optional<KeyId> key =
         requests
             .send(
@@ -84,6 +85,17 @@ final class Keys implements Feature {
   public void heal() throws InterruptedException {
     for (KeyId key : keys(KeyState.DISABLED)) {
       var unused = change(key, "enable", KeyApi.ENABLE_KEY);
+    }
+    // A key is lost if its machine died before the next backup. Status then asks for a new one.
+    for (var target :
+        VersionList.of(world.state()).rule().map(ReplicationRule::targets).orElse(List.of())) {
+      String key = target.keyReference().toString();
+      if (key.startsWith(KeyId.PREFIX)
+          && Restore.of(world.state()).isEmpty()
+          && !keys(KeyState.ENABLED).contains(new KeyId(key))
+          && !keys(KeyState.DISABLED).contains(new KeyId(key))) {
+        var unused = useNewKey(target.region().value());
+      }
     }
   }
 }
