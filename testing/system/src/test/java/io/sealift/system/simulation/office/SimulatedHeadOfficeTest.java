@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi;
+import io.sealift.system.log.ExpectedErrors;
 import io.sealift.system.simulation.runtime.MemoryBroker;
 import io.sealift.system.simulation.runtime.SimulatedMachine;
 import io.sealift.system.simulation.runtime.Simulation;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real coordinators without any site. */
+@ExpectedErrors("the simulated process was killed")
 final class SimulatedHeadOfficeTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
