@@ -23,8 +23,9 @@ class BackoffTest {
 
   @Test
   void aLoopIsOverIfItsNextPauseWouldPassTheDeadline() {
+    // With jitter, the first pause has 30 to 90 seconds.
     assertThat(
-            new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofSeconds(59)).isOver())
+            new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofSeconds(29)).isOver())
         .isTrue();
     assertThat(new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofHours(1)).isOver())
         .isFalse();
