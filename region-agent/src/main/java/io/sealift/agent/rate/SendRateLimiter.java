@@ -115,8 +115,10 @@ public final class SendRateLimiter {
   // chosen.
   private void giveTurn(Scheduler scheduler) {
     try {
+      // Read the rate after taking the turn, because a change of the rate may have made it due.
+      Optional<LongConsumer> next = takeNext();
       long bytes = isOff() ? 0 : Math.max(MIN_TURN_BYTES, bytesPerSecond / TURNS_PER_SECOND);
-      takeNext().ifPresent(turn -> turn.accept(bytes));
+      next.ifPresent(turn -> turn.accept(bytes));
     } finally {
       schedule(scheduler);
     }
