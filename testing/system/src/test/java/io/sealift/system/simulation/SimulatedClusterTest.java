@@ -95,6 +95,7 @@ class SimulatedClusterTest {
     WeakReference<Simulation> simulation = runAndClose();
 
     Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               System.gc();

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -25,10 +26,12 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> {
   private final Logger roles = (Logger) LoggerFactory.getLogger("io.sealift");
   private final Level levelBefore = roles.getLevel();
   private final Set<String> expected = new HashSet<>();
-  private final Simulation simulation;
+
+  /** Null after the stop, because Logback keeps a detached appender until it logs again. */
+  private volatile @Nullable Simulation attached;
 
   SimulationLog(Simulation simulation) {
-    this.simulation = simulation;
+    this.attached = simulation;
   }
 
   @Override
@@ -46,7 +49,8 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> {
 
   @Override
   protected void append(ILoggingEvent event) {
-    if (!simulation.ownsCurrentThread()) {
+    Simulation simulation = attached;
+    if (simulation == null || !simulation.ownsCurrentThread()) {
       // A real cluster of an earlier test may still run in this JVM.
       roles.getLoggerContext().getLogger(Logger.ROOT_LOGGER_NAME).callAppenders(event);
       return;
@@ -79,5 +83,6 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> {
     roles.setAdditive(true);
     roles.setLevel(levelBefore);
     super.stop();
+    attached = null;
   }
 }
