@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 
 /**
  * The clocks of one machine, and all ways to wait. {@link #instant} is the wall clock, which may be
@@ -52,10 +53,20 @@ public interface Time extends InstantSource {
    * but stays set.
    */
   default void lock(Lock lock) {
+    waitUninterruptibly(lock::tryLock, () -> sleep(Duration.ofMillis(10)));
+  }
+
+  /** Works as {@link CompletableFuture#join}. An interrupt does not end the wait, but stays set. */
+  default void join(CompletableFuture<Void> work) {
+    waitUninterruptibly(work::isDone, () -> awaitDone(work, Duration.ofMinutes(1)));
+    work.join();
+  }
+
+  private static void waitUninterruptibly(BooleanSupplier isOver, Worker.Work pause) {
     boolean isInterrupted = false;
-    while (!lock.tryLock()) {
+    while (!isOver.getAsBoolean()) {
       try {
-        sleep(Duration.ofMillis(10));
+        pause.run();
       } catch (InterruptedException e) {
         isInterrupted = true;
       }

@@ -110,22 +110,7 @@ final class SegmentFetchThreads implements AutoCloseable {
       last = List.copyOf(threads);
     }
     link.end(context.attempt());
-    last.forEach(this::join);
-  }
-
-  /** An interrupt must not end this wait, because the thread still uses the attempt's buffers. */
-  private void join(CompletableFuture<Void> thread) {
-    boolean isInterrupted = false;
-    while (!thread.isDone()) {
-      try {
-        var unused = context.runtime().awaitDone(thread, StopSignal.CHECK);
-      } catch (InterruptedException e) {
-        isInterrupted = true;
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
-    }
-    thread.join();
+    // An interrupt must not end this wait, because the threads still use the attempt's buffers.
+    last.forEach(context.runtime()::join);
   }
 }

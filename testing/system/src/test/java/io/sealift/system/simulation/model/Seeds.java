@@ -10,8 +10,8 @@ import java.util.function.LongConsumer;
  * Chooses the seeds of a test. {@code -Dsealift.simulation.seed=S} repeats one, and {@code
  * -Dsealift.simulation.seeds=N} runs more.
  */
-final class Seeds {
-  private static final int MOST_EXTRA_SEEDS = 100;
+public final class Seeds {
+  private static final int MOST_EXTRA_SEEDS = 170;
 
   private Seeds() {}
 
@@ -20,24 +20,33 @@ final class Seeds {
     Set<?> run(CheckedCluster cluster, long seed);
   }
 
+  /** Runs a scenario on a new cluster for each seed. */
+  static void run(long least, CheckedCluster.Size size, Set<?> wanted, Scenario scenario) {
+    Set<Object> missing = new HashSet<>(wanted);
+    run(
+        0,
+        least,
+        seed ->
+            CheckedCluster.simulate(
+                seed, size, cluster -> missing.removeAll(scenario.run(cluster, seed))),
+        missing);
+  }
+
   /**
    * Runs at least this many seeds, and then more until each wanted situation has occurred. A fixed
    * number would not do, because any change of a role gives each seed another course.
+   *
+   * @param missing the situations that have not occurred yet; {@code simulate} updates this set
    */
-  static void run(long least, CheckedCluster.Size size, Set<?> wanted, Scenario scenario) {
-    Set<Object> missing = new HashSet<>(wanted);
-    LongConsumer simulate =
-        seed ->
-            CheckedCluster.simulate(
-                seed, size, cluster -> missing.removeAll(scenario.run(cluster, seed)));
+  public static void run(long first, long least, LongConsumer simulate, Set<?> missing) {
     Long one = Long.getLong("sealift.simulation.seed");
     if (one != null) {
       simulate.accept(one);
       return;
     }
     long count = Long.getLong("sealift.simulation.seeds", least);
-    for (long seed = 0; seed < count + (missing.isEmpty() ? 0 : MOST_EXTRA_SEEDS); seed++) {
-      simulate.accept(seed);
+    for (long done = 0; done < count + (missing.isEmpty() ? 0 : MOST_EXTRA_SEEDS); done++) {
+      simulate.accept(first + done);
     }
     assertThat(missing).as("situations that no seed has reached").isEmpty();
   }

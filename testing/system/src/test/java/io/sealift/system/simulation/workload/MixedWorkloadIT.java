@@ -1,7 +1,7 @@
 package io.sealift.system.simulation.workload;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.simulation.model.Seeds;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs enough seeds to reach each action, and each situation that an invariant is about. */
 class MixedWorkloadIT {
   private static final int LEAST_SEEDS = 30;
-  private static final int MOST_SEEDS = 200;
+
   private static final List<String> SITUATIONS =
       List.of(
           "a forced release leaves a site out",
@@ -29,16 +29,17 @@ class MixedWorkloadIT {
   @Test
   @Timeout(value = 45, unit = TimeUnit.MINUTES)
   void seedsKeepAllInvariantsAndUseEachFeature() {
-    Set<String> expected = new TreeSet<>(SITUATIONS);
+    Set<String> missing = new TreeSet<>(SITUATIONS);
     Set<String> happened = new TreeSet<>();
-    for (long seed = 1;
-        seed <= LEAST_SEEDS || (seed <= MOST_SEEDS && !happened.containsAll(expected));
-        seed++) {
-      MixedWorkload.Result result = MixedWorkload.run(seed);
-      expected.addAll(result.actions());
-      happened.addAll(result.happened());
-    }
-
-    assertThat(happened).containsAll(expected);
+    Seeds.run(
+        1,
+        LEAST_SEEDS,
+        seed -> {
+          MixedWorkload.Result result = MixedWorkload.run(seed);
+          happened.addAll(result.happened());
+          missing.addAll(result.actions());
+          missing.removeAll(happened);
+        },
+        missing);
   }
 }
