@@ -23,7 +23,7 @@ class BackoffTest {
 
   @Test
   void aLoopIsOverIfItsNextPauseWouldPassTheDeadline() {
-    // With jitter, the first pause has 30 to 90 seconds.
+    // With jitter, the first pause takes 30 to 90 seconds.
     assertThat(
             new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofSeconds(29)).isOver())
         .isTrue();

@@ -7,7 +7,7 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.KafkaTopicClients;
 import io.sealift.runtime.schedule.SystemRuntime;
 
-/** Creates reporters for tests that speak to a real Kafka in the name of a region. */
+/** Creates reporters for tests that write to a real Kafka as a region. */
 public final class KafkaReporters {
   private KafkaReporters() {}
 

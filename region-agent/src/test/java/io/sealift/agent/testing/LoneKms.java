@@ -55,7 +55,7 @@ public final class LoneKms {
         new KeyRingAccepted(region, id, Optional.empty(), true, false, true, List.of(), false));
   }
 
-  /** Locates a ring whose caches, also those of Vault, expire by {@code clock}. */
+  /** Locates a ring. Its caches, including Vault's, expire by {@code clock}. */
   public static KeyRingLocator locator(
       KeyRingSettings keys,
       KeyRingLocator.SharedFilesSupplier store,

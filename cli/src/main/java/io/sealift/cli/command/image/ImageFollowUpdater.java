@@ -41,7 +41,7 @@ public record ImageFollowUpdater(
     RollbackGuard seen,
     Host host,
     UserMessages notes) {
-  /** The site that has the image, and the head office that gets the result. */
+  /** The site that stores the image, and the head office that gets the result. */
   public interface Cluster extends TemplateReconciler.ImageSource, LastFollowResult.Reporter {}
 
   /**

@@ -18,7 +18,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Unwraps data keys with a ring's file, whatever the states of its keys are. It never writes. */
+/** Unwraps data keys with a ring's file, even if its keys are disabled. It never writes. */
 public record KeyRingReader(KeyRingLocator place) implements KeyWrapper {
   @Override
   public KeyWrapper on(KeyAuditContext work) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A role gets its time, its threads and its chance from a {@code RoleRuntime}, so that the
+ * A role gets its time, its threads and its random numbers from a {@code RoleRuntime}, so that the
  * simulation can run it. The lists of exceptions may only shrink.
  */
 @Tag("gate")

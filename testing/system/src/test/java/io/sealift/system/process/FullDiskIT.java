@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A full disk, on a small file system of its own: needs the right to mount. */
+/** Fills a small, separate file system, so it needs the right to mount one. */
 @ExpectedErrors({"kafka has stopped until its disk has free space", "No space left on device"})
 class FullDiskIT {
   private static final int CLUSTER_MEBIBYTES = 400;

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A stolen access key cannot mislead the command line. {@code LastingHarmTest} has the cases that
- * need no command line.
+ * A stolen access key cannot mislead the command line. {@code LastingHarmTest} covers the cases
+ * that need no command line.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LastingHarmIT {

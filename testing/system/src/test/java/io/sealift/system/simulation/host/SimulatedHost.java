@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A hypervisor on a site's machine, whose timer runs the real pass of {@code image follow}. As
- * under systemd, each pass is a new process.
+ * A hypervisor on a site's machine. Its timer runs the real pass of {@code image follow}. As under
+ * systemd, each pass is a new process.
  */
 public final class SimulatedHost {
   /** The number of templates that the host keeps. */
@@ -111,7 +111,7 @@ public final class SimulatedHost {
     return failure.filter(e -> e.getCause() instanceof OutdatedVersionException).isPresent();
   }
 
-  /** Starts the timer, unless it runs. It has the times of {@code sealift-follow@.timer}. */
+  /** Starts the timer, unless it runs. It uses the schedule of {@code sealift-follow@.timer}. */
   public void start() {
     if (timer.filter(SimulatedProcess::isAlive).isEmpty()) {
       timer = Optional.of(newProcess());

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * The real roles with their users, their faults and the reference model. Two coordinators run on
- * machines of their own, so that their clocks can differ from the broker's.
+ * separate machines, so that their clocks can differ from the broker's.
  */
 final class CheckedCluster {
   private static final long FAULTS_MILLIS = 90_000;

@@ -140,8 +140,8 @@ final class SiteFiles {
   }
 
   /**
-   * Requires that the file opens with the snapshot's data key, fits its receipt, and has the disk's
-   * bytes.
+   * Requires that the file opens with the snapshot's data key, fits its receipt, and contains the
+   * disk's bytes.
    */
   void requireContent(Snapshot snapshot, SegmentReceipt receipt, UserDisk disk) {
     PreparedSnapshot prepared = snapshot.prepared().orElseThrow();

@@ -111,7 +111,7 @@ public final class SimulatedDisk {
 
   /**
    * Whether a fault has affected a call since this time of {@link Simulation#elapsedNanos}. Rot
-   * lasts for ever.
+   * never ends.
    */
   public boolean hasFailedSince(long nanos) {
     return hasRotted || lastFaultNanos >= nanos;

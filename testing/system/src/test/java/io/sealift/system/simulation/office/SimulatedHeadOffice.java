@@ -122,7 +122,7 @@ public final class SimulatedHeadOffice {
     return directory.resolve("tls");
   }
 
-  /** Adds a coordinator on a machine of its own. It is not started. */
+  /** Adds a coordinator on a separate machine. It is not started. */
   public SimulatedCoordinator addCoordinator() {
     String name = "coordinator-" + (coordinators.size() + 1);
     var added = new SimulatedCoordinator(this, kafka, new SimulatedMachine(name), name);

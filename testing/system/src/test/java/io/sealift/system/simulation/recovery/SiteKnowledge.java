@@ -170,7 +170,7 @@ public final class SiteKnowledge {
   /**
    * Starts the checks.
    *
-   * @param isAware false for old files, whose age only a site can reveal
+   * @param isAware false for old files, because only a site can reveal their age
    */
   void journalWentBack(boolean isAware) {
     isBack = true;

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Stands in for the admin client and the probes with which an agent examines its way to Kafka. */
+/** Replaces the admin client and the probes with which an agent checks its connection to Kafka. */
 record MemoryAgentKafka(
     MemoryBroker broker, SimulatedProcess process, RegionId region, MemoryShareGroup tasks)
     implements AgentKafka, MachineProbes {

@@ -109,14 +109,14 @@ public final class SimulatedSite {
     return List.copyOf(agents);
   }
 
-  /** Adds a stopped agent on a machine of its own. It shares the store and the key ring. */
+  /** Adds a stopped agent on a separate machine. It shares the store and the key ring. */
   public SimulatedAgent addAgent() {
     return install(new SimulatedMachine(region + "-" + (installations + 1)));
   }
 
   /**
-   * Copies the site's files to another machine, whose agent then has the same id. The caller must
-   * kill it.
+   * Copies the site's files to another machine, so two agents use the same id. The caller must kill
+   * it.
    */
   public SimulatedSite cloneTo(SimulatedMachine other) throws IOException {
     var clone =

@@ -74,7 +74,7 @@ final class MixedWorkload {
         new Problems(world));
   }
 
-  /** Runs a seed. A failure has the end of the trace, and the command that repeats it. */
+  /** Runs a seed. A failure shows the end of the trace, and the command that repeats it. */
   @SuppressWarnings("checkstyle:IllegalCatch") // Each kind of failure needs its seed.
   static Result run(long seed) {
     List<String> trace = List.of();

@@ -35,7 +35,7 @@ record VersionList(
    * One version.
    *
    * @param stored the regions whose copy is complete
-   * @param usable those of them whose store and key work
+   * @param usable the regions in {@code stored} with a working store and key
    */
   record Row(
       int number,
