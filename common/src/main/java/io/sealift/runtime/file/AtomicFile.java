@@ -96,6 +96,12 @@ public final class AtomicFile {
       Files.createLink(file, fresh);
     } catch (FileAlreadyExistsException e) {
       first = false;
+    } catch (IOException e) {
+      // An existing file needs no space, so a repeated call must also succeed on a full disk.
+      if (!Files.exists(file)) {
+        throw e;
+      }
+      first = false;
     } finally {
       Files.deleteIfExists(fresh);
     }

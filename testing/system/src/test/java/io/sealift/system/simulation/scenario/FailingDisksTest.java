@@ -2,6 +2,7 @@ package io.sealift.system.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.agent.store.StoreLayout;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
@@ -50,6 +51,22 @@ class FailingDisksTest extends CopyScenario {
         () ->
             FileTree.files(south.storeDirectory())
                 .noneMatch(file -> file.toString().matches(".*/(snapshots|spare)/.*")));
+  }
+
+  @Test
+  void aCommitThatIsRepeatedOnAFullDiskKeepsTheFinishedCopy() throws Exception {
+    CopyJobId job = submit(request(source, south));
+    // The steps are short, so that the agent dies before it reports the commit.
+    while (FileTree.files(south.storeDirectory())
+        .noneMatch(file -> file.endsWith(StoreLayout.MANIFEST))) {
+      assertThat(cluster.simulation().elapsedNanos()).isLessThan(TIMEOUT.toNanos());
+      cluster.run(Duration.ofNanos(100_000));
+    }
+    south.kill();
+    south.disk().setFull(true);
+    south.start();
+
+    assertContent(awaitImage(job), disk);
   }
 
   private void assertOnlyTheSouthLacksSpace(CopyJobId id) {
