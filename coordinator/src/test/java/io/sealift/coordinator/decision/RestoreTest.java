@@ -195,6 +195,22 @@ class RestoreTest {
   }
 
   @Test
+  void agentsAcceptTheTicketsOfAnImportThatTheRestoreHasReopened() {
+    TargetCopy upload = stores.uploaded(ACME);
+    AccessRight right = AccessRight.image(cluster.image(upload).imageId());
+    stores.backUp();
+    cluster.accepted(
+        ACME, new Command.ControlJob(upload.jobId(), Optional.empty(), Command.Action.CANCEL));
+    assertThat(cluster.last.rights()).containsEntry(right, BatchChanges.RightStatus.WITHDRAWN);
+    stores.restore();
+    agents(NORTH);
+
+    stores.reports(cluster.take(TaskMessage.ReadManifests.class)).forEach(cluster::report);
+
+    assertThat(cluster.last.rights()).containsEntry(right, BatchChanges.RightStatus.RESTORED);
+  }
+
+  @Test
   void aCopyComesBackThatAnOlderJournalWithoutAMarkHasGivenUp() {
     Image source = stores.imported(ACME);
     CopyJobId job = cluster.accepted(ACME, new Command.SubmitCopy(copy("t", source, to(SOUTH))));

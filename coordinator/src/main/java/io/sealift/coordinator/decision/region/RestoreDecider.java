@@ -86,6 +86,8 @@ public record RestoreDecider(DecisionContext context) implements Decider {
   }
 
   private void resume(TargetCopy target) {
+    // If the target was cancelled after the backup, agents still refuse the tickets for its image.
+    target.image(state()).ifPresent(changes()::renewRights);
     rights()
         .missingRight(target)
         .ifPresentOrElse(

@@ -10,7 +10,6 @@ import io.sealift.system.simulation.network.SiteCalls;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -64,15 +63,6 @@ final class Uploads {
       }
     } catch (IOException e) {
       cluster.simulation.note("the upload of " + target.jobId() + " fails: " + e.getMessage());
-      if (cluster.model.isRestored()
-          && !cluster.faulty()
-          && String.valueOf(e.getMessage()).contains("which was withdrawn")) {
-        // The import was cancelled after the backup, and the agents still refuse it. Its timeout
-        // would take a day, so the user cancels it again.
-        cluster.command(
-            target.account(),
-            new Command.ControlJob(target.jobId(), Optional.empty(), Command.Action.CANCEL));
-      }
     } finally {
       running.remove(target.jobId());
     }
