@@ -358,7 +358,7 @@ public final class Coordinator implements AutoCloseable {
             backups,
             ids,
             runtime);
-    // Before the first answer, so that none blames a site for this coordinator's downtime.
+    // Start this before the API, so that no response blames a site for this coordinator's downtime.
     Instant now = runtime.instant();
     view.visit(state -> agents.contacts().start(state, backups::isLocal, health::isKafkaDown, now));
     ports = environment.serve(services, closers::push);

@@ -50,7 +50,7 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
     Connection open(boolean replace) throws IOException, CommandFailure;
   }
 
-  /** The way to the journal. Closing stops the broker if the restore has started it. */
+  /** A connection to the journal. Closing stops the broker if the restore has started it. */
   public record Connection(JournalTopicClient journal, Closeable end) implements Closeable {
     Connection(KafkaSettings settings, Closeable end) {
       this(new JournalTopicClient(new BrokerClients(settings), SystemRuntime.INSTANCE), end);

@@ -90,8 +90,8 @@ public enum Backoff {
 
   /**
    * Returns 0.5 to 1 times the pause, for code that has no random numbers or asks repeatedly. Equal
-   * arguments give equal pauses. The first pause stays whole, because it often is the timeout for
-   * an answer.
+   * arguments give equal pauses. The first pause is not shortened, because it often is the timeout
+   * for an answer.
    *
    * @param retried names the retried object, such as a region or a task
    */

@@ -5,8 +5,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Everything that a role takes from its machine and that differs between two runs: time, threads
- * and chance. Production uses {@link SystemRuntime}, and a simulation derives all three from its
- * seed. Thread-safe.
+ * and random numbers. Production uses {@link SystemRuntime}, and a simulation derives all three
+ * from its seed. Thread-safe.
  */
 public interface RoleRuntime extends Time, Scheduler {
   /**

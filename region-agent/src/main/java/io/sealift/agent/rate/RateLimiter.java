@@ -17,7 +17,7 @@ public final class RateLimiter {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private final Time time;
 
-  /** A latch and no monitor, because high rates need waits of less than a millisecond. */
+  /** A latch instead of a monitor, because high rates need waits of less than a millisecond. */
   private CountDownLatch rateChanged = new CountDownLatch(1);
 
   private long bytesPerSecond;

@@ -1,6 +1,5 @@
 package io.sealift.system.simulation.workload;
 
-
 import io.sealift.system.simulation.model.Seeds;
 import java.util.List;
 import java.util.Set;
