@@ -66,7 +66,7 @@ record LargeVersionBenchmark(
     }
     Version week = inNewCluster(realBytes, 1, this::realDisk);
     for (long bytes : options.furtherSizes()) {
-      int copies = (int) Math.ceil((double) bytes / realBytes);
+      int copies = Math.max(1, Math.round((float) bytes / realBytes));
       Optional<String> noSpace = missingSpace(SPACE_FACTOR * copies * week.dataBytes());
       if (noSpace.isPresent()) {
         done.accept(ResultGroup.skipped(TITLE, noSpace.get()));
