@@ -147,10 +147,7 @@ public final class RegionAgent implements AutoCloseable {
       Kms kms = keyService(settings, telemetry);
       var parts =
           new AgentServices.Dependencies(
-              kms,
-              reports,
-              new HostApiHandler(access, kms, audit, telemetry.registry()),
-              () -> hosts.cacheKey());
+              kms, reports, new HostApiHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
           new AgentServices(
               settings, environment, entry.opened(), parts, telemetry, this::whyNotReady);

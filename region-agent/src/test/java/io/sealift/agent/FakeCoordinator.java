@@ -84,8 +84,6 @@ final class FakeCoordinator implements AutoCloseable {
   /** Whether the targets of the next tasks are hubs. */
   boolean isPassedOn;
 
-  boolean isRepair;
-
   /** The key of the next imports. */
   KeyReference importKey = KeyReference.DEFAULT;
 
@@ -321,8 +319,7 @@ final class FakeCoordinator implements AutoCloseable {
         grantTicket(source, target),
         transfer,
         base,
-        base.map(id -> new TaskMessage.Patch(baseAtSource.isPresent(), isPassedOn)),
-        Optional.of(true).filter(any -> isRepair));
+        base.map(id -> new TaskMessage.Patch(baseAtSource.isPresent(), isPassedOn)));
   }
 
   void commit(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class FingerprintTableTest {
     FingerprintTable table =
         new FingerprintTable(
             older.geometry(), MemoryPatch.PAGES, ReuseGranularity.ANY_BYTES, directory);
-    MemoryPatch.add(table, older.disk().dataBlocks(0), older.asOlder());
+    table.add(older.disk().dataBlocks(0), older.asOlder(), StopSignal.NONE);
     return table;
   }
 

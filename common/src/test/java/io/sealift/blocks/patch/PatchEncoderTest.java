@@ -213,7 +213,7 @@ class PatchEncoderTest {
       for (BlockSet blocks : order) {
         work.add(
             () -> {
-              MemoryPatch.add(table, blocks, older.asOlder());
+              table.add(blocks, older.asOlder(), StopSignal.NONE);
               return true;
             });
       }

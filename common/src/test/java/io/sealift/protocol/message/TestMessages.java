@@ -90,8 +90,7 @@ final class TestMessages {
             "k.grant.s",
             TransferMode.AUTO,
             Optional.of(new SnapshotId("s-older")),
-            Optional.of(new TaskMessage.Patch(true, false)),
-            Optional.empty()),
+            Optional.of(new TaskMessage.Patch(true, false))),
         new TaskMessage.CommitTarget(
             HEAD,
             List.of(
