@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
  * -Dsealift.simulation.seeds=N} runs more.
  */
 public final class Seeds {
-  private static final int MOST_EXTRA_SEEDS = 170;
+  private static final int MOST_EXTRA_SEEDS = 100;
 
   private Seeds() {}
 
@@ -26,6 +26,7 @@ public final class Seeds {
     run(
         0,
         least,
+        MOST_EXTRA_SEEDS,
         seed ->
             CheckedCluster.simulate(
                 seed, size, cluster -> missing.removeAll(scenario.run(cluster, seed))),
@@ -38,14 +39,15 @@ public final class Seeds {
    *
    * @param missing the situations that have not occurred yet; {@code simulate} updates this set
    */
-  public static void run(long first, long least, LongConsumer simulate, Set<?> missing) {
+  public static void run(
+      long first, long least, int mostExtra, LongConsumer simulate, Set<?> missing) {
     Long one = Long.getLong("sealift.simulation.seed");
     if (one != null) {
       simulate.accept(one);
       return;
     }
     long count = Long.getLong("sealift.simulation.seeds", least);
-    for (long done = 0; done < count + (missing.isEmpty() ? 0 : MOST_EXTRA_SEEDS); done++) {
+    for (long done = 0; done < count + (missing.isEmpty() ? 0 : mostExtra); done++) {
       simulate.accept(first + done);
     }
     assertThat(missing).as("situations that no seed has reached").isEmpty();

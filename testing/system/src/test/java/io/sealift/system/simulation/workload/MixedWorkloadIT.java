@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs enough seeds to reach each action, and each situation that an invariant is about. */
 class MixedWorkloadIT {
   private static final int LEAST_SEEDS = 30;
+  private static final int MOST_SEEDS = 200;
 
   private static final List<String> SITUATIONS =
       List.of(
@@ -33,6 +34,7 @@ class MixedWorkloadIT {
     Seeds.run(
         1,
         LEAST_SEEDS,
+        MOST_SEEDS - LEAST_SEEDS,
         seed -> {
           MixedWorkload.Result result = MixedWorkload.run(seed);
           happened.addAll(result.happened());
