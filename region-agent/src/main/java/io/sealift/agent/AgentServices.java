@@ -7,6 +7,7 @@ import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.attempt.TransferMemoryBudget;
 import io.sealift.agent.certificate.ClientCertificates;
+import io.sealift.agent.envelope.CacheKey;
 import io.sealift.agent.envelope.CipherSelfTest;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.SourceControlPortClient;
@@ -32,6 +33,7 @@ import io.sealift.agent.server.UploadHandler;
 import io.sealift.agent.server.UserTransferDispatcher;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
+import io.sealift.agent.snapshot.SiteCaches;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.SegmentStore;
@@ -108,7 +110,8 @@ final class AgentServices implements AutoCloseable {
   private final AgentEndpoints endpoints;
 
   /** The objects that this class needs, but does not create itself. */
-  record Dependencies(Kms kms, Reporter reporter, HostApiHandler hosts) {}
+  record Dependencies(
+      Kms kms, Reporter reporter, HostApiHandler hosts, Supplier<Optional<CacheKey>> cacheKey) {}
 
   /** Locks the store and opens the ports. */
   AgentServices(
@@ -154,11 +157,12 @@ final class AgentServices implements AutoCloseable {
     var snapshots = new CommittedSnapshots(runtime, settings.region(), store, keys, suspicions);
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
-    UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
+    var caches = new SiteCaches(store.cache(), parts.cacheKey());
+    var unfinished = new UnfinishedSnapshots(settings.region(), store, keys, caches);
     PatchBufferPool pool = new PatchBufferPool(runtime, memory.units());
     this.patches =
         new PatchService(
-            runtime, snapshots, store.cache(), pool, memory.pageIndexes(), telemetry.registry());
+            runtime, snapshots, caches, pool, memory.pageIndexes(), telemetry.registry());
     TaskHandlerRegistry tasks =
         new TaskHandlerFactory(unfinished, snapshots, otherRegions(), pool, metrics)
             .create(parts.kms(), memory, directives, runtime);

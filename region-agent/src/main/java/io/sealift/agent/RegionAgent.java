@@ -147,7 +147,10 @@ public final class RegionAgent implements AutoCloseable {
       Kms kms = keyService(settings, telemetry);
       var parts =
           new AgentServices.Dependencies(
-              kms, reports, new HostApiHandler(access, kms, audit, telemetry.registry()));
+              kms,
+              reports,
+              new HostApiHandler(access, kms, audit, telemetry.registry()),
+              () -> hosts.cacheKey());
       AgentServices wired =
           new AgentServices(
               settings, environment, entry.opened(), parts, telemetry, this::whyNotReady);

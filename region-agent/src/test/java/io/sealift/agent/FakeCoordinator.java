@@ -84,6 +84,8 @@ final class FakeCoordinator implements AutoCloseable {
   /** Whether the targets of the next tasks are hubs. */
   boolean isPassedOn;
 
+  boolean isRepair;
+
   /** The key of the next imports. */
   KeyReference importKey = KeyReference.DEFAULT;
 
@@ -319,7 +321,8 @@ final class FakeCoordinator implements AutoCloseable {
         grantTicket(source, target),
         transfer,
         base,
-        base.map(id -> new TaskMessage.Patch(baseAtSource.isPresent(), isPassedOn)));
+        base.map(id -> new TaskMessage.Patch(baseAtSource.isPresent(), isPassedOn)),
+        Optional.of(true).filter(any -> isRepair));
   }
 
   void commit(

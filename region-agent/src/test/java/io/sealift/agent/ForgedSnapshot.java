@@ -60,7 +60,7 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
     }
   }
 
-  private UnlockedSnapshot open() throws FailureException {
+  UnlockedSnapshot open() throws FailureException {
     return new CommittedSnapshots(
             SystemRuntime.INSTANCE,
             region.region,

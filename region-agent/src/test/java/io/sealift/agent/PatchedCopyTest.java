@@ -20,6 +20,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.PatchKind;
+import io.sealift.agent.snapshot.SiteCaches;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.model.AccountId;
@@ -332,7 +333,7 @@ class PatchedCopyTest extends WithTwoVersions {
             store,
             new FaultyKeys(north.kms, fault),
             (snapshot, segment) -> {}),
-        store.cache(),
+        new SiteCaches(store.cache(), Optional::empty),
         new PatchBufferPool(SystemRuntime.INSTANCE, 64 << 20),
         16 << 20,
         new SimpleMeterRegistry());

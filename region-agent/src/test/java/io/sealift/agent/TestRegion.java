@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.envelope.CacheKey;
+import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyRingLocator;
@@ -33,6 +35,7 @@ import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.File;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,6 +53,7 @@ final class TestRegion implements AutoCloseable {
   final Path directory;
   final RecordingReporter reporter = new RecordingReporter();
   final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+  final CacheKey cacheKey = new CacheKey(DataKey.generate(new SecureRandom()));
   final Kms kms;
   private final AuditTrail audit;
   final AgentServices services;
@@ -99,7 +103,10 @@ final class TestRegion implements AutoCloseable {
             SystemRuntime.INSTANCE.monotonic());
     var parts =
         new AgentServices.Dependencies(
-            kms, reporter, new HostApiHandler(access, kms, audit, telemetry.registry()));
+            kms,
+            reporter,
+            new HostApiHandler(access, kms, audit, telemetry.registry()),
+            () -> Optional.of(cacheKey));
     this.services =
         new AgentServices(
             settings, environment(settings), store, parts, telemetry, Optional::empty);

@@ -79,14 +79,7 @@ public final class BlockDeviceWriter implements AutoCloseable {
    * @throws LocalFileException if the device refuses the write; a failed read is ignored
    */
   public void update(ByteBuffer block, long position) throws LocalFileException {
-    ByteBuffer present = ByteBuffer.allocate(block.remaining());
-    try {
-      channel.read(present, position);
-    } catch (IOException e) {
-      // The block is written anyway, because writing often repairs a sector that cannot be read.
-      present.clear();
-    }
-    if (!present.flip().equals(block)) {
+    if (!DiskFile.contains(channel, block, position)) {
       write(block, position);
     }
   }

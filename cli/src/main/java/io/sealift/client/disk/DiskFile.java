@@ -42,6 +42,20 @@ public final class DiskFile implements LocalDisk {
     }
   }
 
+  /**
+   * Whether the file has the buffer's remaining bytes at this offset, so that they need no write.
+   */
+  public static boolean contains(FileChannel file, ByteBuffer block, long position) {
+    ByteBuffer present = ByteBuffer.allocate(block.remaining());
+    try {
+      file.read(present, position);
+      return present.flip().equals(block);
+    } catch (IOException e) {
+      // The block is written anyway, because writing often repairs a sector that cannot be read.
+      return false;
+    }
+  }
+
   /** Identifies a state of a file. The value differs after the file was changed or replaced. */
   public record Identity(long sizeBytes, String modified, String fileKey) {
     public static Identity of(Path path) throws IOException {

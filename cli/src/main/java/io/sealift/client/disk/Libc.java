@@ -27,6 +27,8 @@ final class Libc {
 
   static native int fcntl(int descriptor, int command, byte[] argument) throws LastErrorException;
 
+  static native int ioctl(int descriptor, long request, long[] argument) throws LastErrorException;
+
   static native int close(int descriptor) throws LastErrorException;
 
   static native int fallocate(int descriptor, int mode, long offset, long length)

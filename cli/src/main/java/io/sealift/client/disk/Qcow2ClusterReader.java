@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * A best-effort reader of a qcow2 file's virtual disk. It returns only uncompressed clusters;
@@ -122,6 +123,14 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
             runs, new Extent(0, position + 1, 0), Comparator.comparingLong(Extent::end));
     int index = found >= 0 ? found : -found - 1;
     return index < runs.size() ? runs.get(index) : new Extent(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+  }
+
+  /** Returns the file offset of a range of the disk. Empty unless the file has it in one piece. */
+  OptionalLong filePosition(long position, int length) {
+    Extent run = runFrom(position);
+    return run.start() <= position && position + length <= run.end()
+        ? OptionalLong.of(position + run.shift())
+        : OptionalLong.empty();
   }
 
   @Override

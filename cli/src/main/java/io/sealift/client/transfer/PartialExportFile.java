@@ -6,6 +6,7 @@ import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.FilePermissionCopier;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.Qcow2ClusterReader;
+import io.sealift.client.disk.Reflinks;
 import io.sealift.client.layout.ExportFileLayout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
@@ -54,6 +55,7 @@ public final class PartialExportFile implements AutoCloseable {
   private final FileChannel data;
   private final Map<Integer, Long> done;
   private final Optional<Object> identity;
+  private volatile boolean isCloned;
   private boolean published;
 
   private PartialExportFile(Path file, DiskHashes disk, ExportFileLayout layout, FileChannel state)
@@ -80,7 +82,10 @@ public final class PartialExportFile implements AutoCloseable {
     try {
       created =
           FileChannel.open(
-              file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY);
+              file,
+              Set.of(
+                  StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+              OWNER_ONLY);
     } catch (FileAlreadyExistsException e) {
       // Another program has just created the file. Clear the state file, so that the next export
       // does not try to resume into that file.
@@ -272,8 +277,21 @@ public final class PartialExportFile implements AutoCloseable {
     return done.isEmpty();
   }
 
+  /**
+   * Starts a new export as a {@linkplain Reflinks clone} of an older file, so that only changed
+   * blocks are written. Returns the file to reuse blocks from: this one, or without reflinks the
+   * older one.
+   */
+  public Path cloneFrom(Path older) {
+    isCloned = isEmpty() && Reflinks.cloneBlocks(older, file, layout, disk.dataBlocks());
+    return isCloned ? file : older;
+  }
+
   void write(ByteBuffer block, long diskPosition) throws LocalFileException {
-    writeAt(block, layout.filePosition(diskPosition));
+    long position = layout.filePosition(diskPosition);
+    if (!isCloned || !DiskFile.contains(data, block, position)) {
+      writeAt(block, position);
+    }
   }
 
   private void writeAt(ByteBuffer bytes, long position) throws LocalFileException {

@@ -19,6 +19,7 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
   private int number = NONE;
   private int length;
   private int frameLength;
+  private boolean isDecompressed;
 
   /** Reads one block in its stored, usually {@linkplain BlockCompression compressed}, form. */
   @FunctionalInterface
@@ -47,25 +48,45 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
    */
   public boolean tryLoad(BlockHashes hashes, int block, FrameReader source)
       throws FailureException {
+    return tryLoad(hashes, block, source, BlockCheckCache.NONE);
+  }
+
+  /**
+   * Like {@link #tryLoad(BlockHashes, int, FrameReader)}, but does not repeat a check that {@code
+   * checks} remembers.
+   *
+   * @throws FailureException only if {@code source} throws it
+   */
+  public boolean tryLoad(BlockHashes hashes, int block, FrameReader source, BlockCheckCache checks)
+      throws FailureException {
     number = NONE;
+    isDecompressed = false;
     length = hashes.blocks().length(block);
     frameLength = source.readInto(frame);
-    if (frameLength == 0 || frameLength > length) {
-      return false;
-    }
-    if (frameLength < length) {
-      decompressed = decompressed.length == 0 ? new byte[frame.length] : decompressed;
-      if (!BlockCompression.decompress(frame, frameLength, decompressed, length)) {
-        return false;
-      }
-    }
-    byte[] plain = frameLength < length ? decompressed : frame;
-    if (Disk.isZero(plain, length)
-        || !MessageDigest.isEqual(hashes.of(block), BlockHash.of(plain, length))) {
+    if (frameLength == 0
+        || frameLength > length
+        || !checks.verify(hashes, block, frame, frameLength, () -> hasHash(hashes.of(block)))) {
       return false;
     }
     number = block;
     return true;
+  }
+
+  private boolean hasHash(byte[] hash) {
+    if (!decompress()) {
+      return false;
+    }
+    byte[] plain = isCompressed() ? decompressed : frame;
+    return !Disk.isZero(plain, length) && MessageDigest.isEqual(hash, BlockHash.of(plain, length));
+  }
+
+  /** Decompresses the frame if that is still necessary. Returns false if it is malformed. */
+  private boolean decompress() {
+    if (isCompressed() && !isDecompressed) {
+      decompressed = decompressed.length == 0 ? new byte[frame.length] : decompressed;
+      isDecompressed = BlockCompression.decompress(frame, frameLength, decompressed, length);
+    }
+    return !isCompressed() || isDecompressed;
   }
 
   /**
@@ -92,6 +113,9 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
   /** The plain bytes are at the start of this array, which must not be kept or changed. */
   public byte[] plain() {
     requireLoaded();
+    if (!decompress()) {
+      throw new IllegalStateException("a checked frame is malformed");
+    }
     return isCompressed() ? decompressed : frame;
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.blocks.patch;
 
 import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.Disk;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -96,19 +97,34 @@ public final class FingerprintTable implements AutoCloseable {
     return reuse;
   }
 
+  /** The length of one block's fingerprints, in bytes. */
+  public int bytesPerBlock() {
+    return printBytes;
+  }
+
   /**
-   * Reads these blocks of the older version, and adds their fingerprints to the table. Threads may
-   * add different blocks concurrently.
+   * Adds the fingerprints of these blocks of the older version. Threads may add different blocks
+   * concurrently.
    *
+   * @param prints {@link #bytesPerBlock} bytes for each block, in order. If they are zeros, the
+   *     block is read, and they are replaced with its fingerprints
    * @throws FailureException with {@code FILE_REFUSED} if the temporary file cannot be written
    */
-  public void add(BlockSet blocks, DeltaBase older, StopSignal stop) throws FailureException {
+  public void add(BlockSet blocks, byte[] prints, DeltaBase older, StopSignal stop)
+      throws FailureException {
     byte[] plain = new byte[geometry.blockSizeBytes()];
     try {
+      int offset = 0;
       for (int block : blocks.numbers()) {
         stop.check();
-        long position = geometry.blockOffset(blocks.segment(), block);
-        add(blocks.segment(), block, PageFingerprints.of(older, position, plain, pages, reuse));
+        byte[] ofBlock = Arrays.copyOfRange(prints, offset, offset + printBytes);
+        if (Disk.isZero(ofBlock, printBytes)) {
+          long position = geometry.blockOffset(blocks.segment(), block);
+          ofBlock = PageFingerprints.of(older, position, plain, pages, reuse);
+          System.arraycopy(ofBlock, 0, prints, offset, printBytes);
+        }
+        add(blocks.segment(), block, ofBlock);
+        offset += printBytes;
       }
     } finally {
       Arrays.fill(plain, (byte) 0);

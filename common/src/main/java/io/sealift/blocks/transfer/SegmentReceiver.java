@@ -1,5 +1,6 @@
 package io.sealift.blocks.transfer;
 
+import io.sealift.blocks.disk.BlockCheckCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.LocalBlockSource;
@@ -96,13 +97,24 @@ public final class SegmentReceiver {
    *     has an outage; a block that does not match is no failure
    */
   public void take(LocalBlockSource local) throws FailureException {
+    take(local, BlockCheckCache.NONE);
+  }
+
+  /**
+   * Like {@link #take(LocalBlockSource)}, but does not repeat the checks that {@code checks}
+   * remembers.
+   *
+   * @throws FailureException as {@link #take(LocalBlockSource)} does
+   */
+  public void take(LocalBlockSource local, BlockCheckCache checks) throws FailureException {
     lock();
     try {
       for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
         stop.check();
-        // Hash the block itself, instead of trusting its stored hash. Another region could have
+        // Check the block itself, instead of trusting its stored hash. Another region could have
         // forged both, if it has the older version's data key and can write to its bucket.
-        if (buffer.tryLoad(hashes, block, into -> local.readFrame(blocks.segment(), block, into))) {
+        if (buffer.tryLoad(
+            hashes, block, into -> local.readFrame(blocks.segment(), block, into), checks)) {
           write();
         }
       }

@@ -55,6 +55,7 @@ public sealed interface TaskMessage {
    * @param base an older version of the disk in this region. Blocks that it already has are not
    *     transferred. If it cannot be used, the whole segment is transferred
    * @param patch present if the changed blocks may come as a patch against the base
+   * @param isRepair true for a repair, which hashes each block even if it was checked before
    */
   @RecordBuilder
   record CopySegment(
@@ -67,7 +68,8 @@ public sealed interface TaskMessage {
       String grantTicket,
       TransferMode transfer,
       Optional<SnapshotId> base,
-      Optional<Patch> patch)
+      Optional<Patch> patch,
+      Optional<Boolean> isRepair)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
     /**
      * Returns a copy of this task that reuses no older version, so that all blocks are transferred.

@@ -2,6 +2,7 @@ package io.sealift.security.cipher;
 
 import io.sealift.security.signature.Hashes;
 import java.security.MessageDigest;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bouncycastle.crypto.CryptoServicesRegistrar;
 import org.bouncycastle.crypto.NativeServices;
 import org.bouncycastle.crypto.SavableDigest;
@@ -20,10 +21,13 @@ public final class BlockHash {
       CryptoServicesRegistrar.hasEnabledService(NativeServices.SHA2);
 
   /**
-   * The JDK hashes a block in pieces of this size, because many small calls make the JIT switch to
-   * its SHA intrinsics sooner.
+   * The JDK hashes the first blocks in pieces of this size, because many small calls make the JIT
+   * switch to its SHA intrinsics sooner. Afterwards, whole blocks are faster.
    */
   static final int PIECE_BYTES = 512;
+
+  /** Twice the number of calls after which the launcher's options let the JIT compile a method. */
+  private static final AtomicLong WARM_UP_CALLS_LEFT = new AtomicLong(500_000);
 
   private BlockHash() {}
 
@@ -41,8 +45,9 @@ public final class BlockHash {
 
   static byte[] byJdk(byte[] plain, int length) {
     MessageDigest sha256 = Hashes.newSha256();
-    for (int at = 0; at < length; at += PIECE_BYTES) {
-      sha256.update(plain, at, Math.min(PIECE_BYTES, length - at));
+    int piece = WARM_UP_CALLS_LEFT.addAndGet(-length / PIECE_BYTES) > 0 ? PIECE_BYTES : length;
+    for (int at = 0; at < length; at += piece) {
+      sha256.update(plain, at, Math.min(piece, length - at));
     }
     return sha256.digest();
   }

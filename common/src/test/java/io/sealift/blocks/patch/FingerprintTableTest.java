@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.FailureException;
-import io.sealift.model.StopSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,7 @@ class FingerprintTableTest {
     FingerprintTable table =
         new FingerprintTable(
             older.geometry(), MemoryPatch.PAGES, ReuseGranularity.ANY_BYTES, directory);
-    table.add(older.disk().dataBlocks(0), older.asOlder(), StopSignal.NONE);
+    MemoryPatch.add(table, older.disk().dataBlocks(0), older.asOlder());
     return table;
   }
 

@@ -83,7 +83,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
     FingerprintTable table =
         new FingerprintTable(older.geometry(), PAGES, ReuseGranularity.ANY_BYTES, TEMPORARY);
     for (BlockSet blocks : dataBlocks(older)) {
-      table.add(blocks, older.asOlder(), StopSignal.NONE);
+      add(table, blocks, older.asOlder());
     }
     return table;
   }
@@ -161,5 +161,11 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
     BitSet numbers = new BitSet();
     numbers.set(0, blocks);
     return new PatchWindow(new BlockSet(geometry, 0, numbers), plan.encode(frame, frame.length));
+  }
+
+  /** Reads these blocks into the table, without cached fingerprints. */
+  static void add(FingerprintTable table, BlockSet blocks, DeltaBase older)
+      throws FailureException {
+    table.add(blocks, new byte[blocks.count() * table.bytesPerBlock()], older, StopSignal.NONE);
   }
 }

@@ -213,7 +213,7 @@ class PatchEncoderTest {
       for (BlockSet blocks : order) {
         work.add(
             () -> {
-              table.add(blocks, older.asOlder(), StopSignal.NONE);
+              MemoryPatch.add(table, blocks, older.asOlder());
               return true;
             });
       }

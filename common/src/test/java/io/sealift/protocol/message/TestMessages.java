@@ -90,7 +90,8 @@ final class TestMessages {
             "k.grant.s",
             TransferMode.AUTO,
             Optional.of(new SnapshotId("s-older")),
-            Optional.of(new TaskMessage.Patch(true, false))),
+            Optional.of(new TaskMessage.Patch(true, false)),
+            Optional.empty()),
         new TaskMessage.CommitTarget(
             HEAD,
             List.of(

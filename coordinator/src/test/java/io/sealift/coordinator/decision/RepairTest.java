@@ -90,6 +90,7 @@ class RepairTest {
     cluster.perform(started());
     for (var segment : cluster.all(TaskMessage.CopySegment.class).toList()) {
       assertThat(segment.base()).contains(disk);
+      assertThat(segment.isRepair()).contains(true);
       cluster.perform(cluster.take(TaskMessage.CopySegment.class));
     }
     assertThat(cluster.state.find(PendingSnapshotDeletion.key(disk))).isEmpty();

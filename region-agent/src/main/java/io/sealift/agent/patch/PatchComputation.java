@@ -1,7 +1,11 @@
 package io.sealift.agent.patch;
 
 import io.micrometer.core.instrument.Counter;
+import io.sealift.agent.envelope.CacheKey;
+import io.sealift.agent.snapshot.SiteCaches;
+import io.sealift.agent.snapshot.StoredDisk;
 import io.sealift.agent.store.TransferCache;
+import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.patch.DeltaBase;
@@ -12,7 +16,7 @@ import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.schedule.RoleRuntime;
@@ -48,10 +52,14 @@ final class PatchComputation {
   /** The resources that all patch computations of an agent share. */
   record Dependencies(
       RoleRuntime runtime,
-      TransferCache spare,
+      SiteCaches caches,
       PatchBufferPool pool,
       IndexMemoryBudget memory,
-      Counter madeSegments) {}
+      Counter madeSegments) {
+    TransferCache spare() {
+      return caches.files();
+    }
+  }
 
   private final PatchInputs order;
   private final Dependencies tools;
@@ -153,21 +161,32 @@ final class PatchComputation {
     }
     DiskHashes older = order.snapshots().hashes(order.held().orElseThrow());
     freeMemory = tools.memory().take(older.dataBytes(), stop);
-    try (FingerprintTable table = newTable(older)) {
-      Queue<BlockSet> unread = new ConcurrentLinkedQueue<>(older.dataBlocks());
-      onAllProcessors(own -> read(unread, table, newer.geometry(), own), stop);
+    Optional<CacheKey> key = tools.caches().key().get();
+    try (FingerprintTable table = newTable(older, key)) {
+      try (FingerprintCache ofOlder = cacheOf(order.held().orElseThrow(), key, table);
+          FingerprintCache ofNewer = cacheOf(order.newer(), key, table)) {
+        Queue<BlockSet> unread = new ConcurrentLinkedQueue<>(older.dataBlocks());
+        onAllProcessors(own -> read(unread, table, ofOlder, ofNewer, own), stop);
+      }
       makeAll(newer.changedSince(older), table, stop);
     }
   }
 
-  private FingerprintTable newTable(DiskHashes older) throws FailureException {
+  private FingerprintCache cacheOf(
+      SnapshotId snapshot, Optional<CacheKey> key, FingerprintTable table) throws FailureException {
+    return new FingerprintCache(
+        tools.spare(), key, order.snapshots().openCached(snapshot), table.bytesPerBlock());
+  }
+
+  private FingerprintTable newTable(DiskHashes older, Optional<CacheKey> key)
+      throws FailureException {
     try {
       if (!tools.spare().makeRoom(FingerprintTable.bytesFor(older.dataBytes()))) {
         throw new IOException("the disk is too full");
       }
       return new FingerprintTable(
           older.geometry(),
-          PageHasher.of(order.secret()),
+          key.map(CacheKey::pageHasher).orElseGet(() -> PageHasher.of(order.secret())),
           ReuseGranularity.ANY_BYTES,
           tools.spare().directory());
     } catch (IOException e) {
@@ -175,15 +194,29 @@ final class PatchComputation {
     }
   }
 
+  /**
+   * Fills the table, and caches the fingerprints of unchanged blocks for the next version's patch.
+   */
   private void read(
-      Queue<BlockSet> unread, FingerprintTable table, SnapshotGeometry geometry, StopSignal stop)
+      Queue<BlockSet> unread,
+      FingerprintTable table,
+      FingerprintCache ofOlder,
+      FingerprintCache ofNewer,
+      StopSignal stop)
       throws FailureException {
-    try (DeltaBase older = order.openOlder(geometry)) {
+    try (StoredDisk newer = order.snapshots().disk(order.newer());
+        DeltaBase older = order.openOlder(newer.geometry())) {
       for (BlockSet next = unread.poll(); next != null; next = unread.poll()) {
         BlockSet blocks = next;
+        byte[] prints = ofOlder.read(blocks.segment());
         // Borrow from the buffer pool only as a semaphore, to limit how many processors all patches
         // use together.
-        tools.pool().lenderFor(stop).lend(unused -> table.add(blocks, older, stop));
+        tools.pool().lenderFor(stop).lend(unused -> table.add(blocks, prints, older, stop));
+        Optional<BlockHashes> hashes = older.hashes(blocks.segment());
+        if (hashes.isPresent()) {
+          // A damaged segment of the newer disk must fail only its own patch file.
+          ofNewer.inherit(DeltaBase.of(newer).candidates(hashes.get()), blocks, prints);
+        }
       }
       if (!older.isPresent()) {
         throw new FailureException(FailureCode.UNSUPPORTED, "the older version cannot be read");

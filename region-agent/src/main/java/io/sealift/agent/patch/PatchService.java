@@ -5,7 +5,7 @@ import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.PatchKind;
-import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.snapshot.SiteCaches;
 import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.PatchPendingException;
 import io.sealift.blocks.disk.BlockSet;
@@ -49,14 +49,14 @@ public final class PatchService implements AutoCloseable {
   private final Map<VersionPair, PatchComputation> jobs = new ConcurrentHashMap<>();
 
   /**
-   * Creates a service that keeps its patch files in the transfer cache {@code spare}.
+   * Creates a service that keeps its patch files in the transfer cache.
    *
    * @param indexBytes the heap budget for the page indexes of older versions
    */
   public PatchService(
       RoleRuntime runtime,
       CommittedSnapshots snapshots,
-      TransferCache spare,
+      SiteCaches caches,
       PatchBufferPool pool,
       long indexBytes,
       MeterRegistry meters) {
@@ -64,11 +64,11 @@ public final class PatchService implements AutoCloseable {
     this.tools =
         new PatchComputation.Dependencies(
             runtime,
-            spare,
+            caches,
             pool,
             new IndexMemoryBudget(runtime, indexBytes),
             meters.counter(MetricNames.PATCH_SEGMENTS));
-    this.surveys = new FingerprintExchanges(runtime, spare);
+    this.surveys = new FingerprintExchanges(runtime, caches.files());
   }
 
   /**

@@ -18,6 +18,7 @@ import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.transfer.HttpRefusalException;
+import io.sealift.blocks.disk.BlockCheckCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.VerifiedBlockBuffer;
@@ -253,7 +254,14 @@ public final class UploadHandler {
           new SegmentReceiver(
               dependencies.runtime(), source.hashes(), progress.counting(writer), buffer, progress);
       target.resume(upload.context().attempt(), writer, receiver);
-      receiver.take(older);
+      if (older.isPresent()) {
+        try (BlockCheckCache checks =
+            unfinished
+                .caches()
+                .checks(bases.on(work), base, target, source.hashes().blocks().segment())) {
+          receiver.take(older, checks);
+        }
+      }
       if (receiver.wantsPatch(
           source, link, link.sendMode(transfer, upload.context().rateLimiter().bytesPerSecond()))) {
         // Patching leaks nothing to the uploader, because a ticket names only an older version that

@@ -105,7 +105,7 @@ final class SavedViewFiles implements AutoCloseable {
       Directories.sync(Directories.of(directory));
     }
     delete(directory, name -> name.equals(HEAD) || name.equals(TIME) || name.startsWith(PAGE));
-    Optional<StateKey> earlier = earlierKey(directory, ringId, kms, context);
+    Optional<StateKey> earlier = earlierKey(directory, ringId::equals, kms, context);
     StateKey key = earlier.isPresent() ? earlier.get() : newKey(ringId, kms, context);
     AtomicFile.writePrivate(directory.resolve(KEY), KEYS.encode(key));
     return open(directory, key, kms, context);
@@ -123,12 +123,12 @@ final class SavedViewFiles implements AutoCloseable {
    * it lets hosts keep trusting a machine that has rejoined under a new id, because the agent's
    * signing key is derived from it.
    */
-  private static Optional<StateKey> earlierKey(
-      Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
+  static Optional<StateKey> earlierKey(
+      Path directory, Predicate<KeyRingId> isRing, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
     for (Path other : Directories.list(Directories.of(directory))) {
       try {
-        Optional<StateKey> key = readKey(other).filter(found -> found.ringId().equals(ringId));
+        Optional<StateKey> key = readKey(other).filter(found -> isRing.test(found.ringId()));
         if (key.isPresent()) {
           kms.unwrap(key.get().wrappedKey(), context).close();
           return key;

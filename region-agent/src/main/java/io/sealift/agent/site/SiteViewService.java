@@ -1,5 +1,6 @@
 package io.sealift.agent.site;
 
+import io.sealift.agent.envelope.CacheKey;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
@@ -55,6 +56,7 @@ public final class SiteViewService implements AutoCloseable {
   private final KeyDirectiveTracker known;
   private final Consumer<ViewApplied> reporter;
   private final EncryptionContext context;
+  private final CacheKeyLoader cacheKey;
   private final Worker timer;
   private final SiteViewListener listener;
   private final AtomicBoolean isDue = new AtomicBoolean(true);
@@ -80,6 +82,7 @@ public final class SiteViewService implements AutoCloseable {
     this.known = known;
     this.reporter = reporter;
     this.context = EncryptionContext.ofState(owner.name().region(), owner.store());
+    this.cacheKey = new CacheKeyLoader(owner.directory(), kms, context);
     this.listener = new SiteViewListener(access, this::saveSoon);
   }
 
@@ -191,6 +194,11 @@ public final class SiteViewService implements AutoCloseable {
     }
   }
 
+  /** Returns the key of the site's caches. Empty without a saved view. */
+  public Optional<CacheKey> cacheKey() {
+    return cacheKey.get();
+  }
+
   private void saveIfDue() {
     boolean isReportDue = isDue.getAndSet(false);
     if (isReportDue || hasFailed) {
@@ -284,6 +292,7 @@ public final class SiteViewService implements AutoCloseable {
     timer.close();
     var unused = save(false);
     closed = true;
+
     files.ifPresent(SavedViewFiles::close);
   }
 }

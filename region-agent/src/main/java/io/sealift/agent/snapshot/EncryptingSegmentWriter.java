@@ -130,12 +130,10 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
    * and returns the length of the frame.
    */
   private int seal(VerifiedBlockBuffer block) {
-    byte[] frame = block.plain();
-    int length = block.length();
-    if (compresses && block.isCompressed()) {
-      frame = block.frame();
-      length = block.frameLength();
-    } else if (compresses) {
+    boolean keepsFrame = compresses && block.isCompressed();
+    byte[] frame = keepsFrame ? block.frame() : block.plain();
+    int length = keepsFrame ? block.frameLength() : block.length();
+    if (compresses && !keepsFrame) {
       compressed =
           compressed.length == 0
               ? new byte[BlockCompression.bufferBytes(cipher.length)]

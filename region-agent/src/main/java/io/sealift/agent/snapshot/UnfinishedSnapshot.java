@@ -43,6 +43,10 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     this.dataKey = dataKey;
   }
 
+  SnapshotId id() {
+    return id;
+  }
+
   public SealContext content() {
     return content;
   }

@@ -15,10 +15,11 @@ import io.sealift.protocol.message.PreparedSnapshot;
  * Opens snapshots of one region's store that are prepared but not yet committed, so that segments
  * can be written to them. Safe for use by many threads.
  */
-public record UnfinishedSnapshots(RegionId region, SegmentStore store, KeyWrapper keys) {
+public record UnfinishedSnapshots(
+    RegionId region, SegmentStore store, KeyWrapper keys, SiteCaches caches) {
   /** Returns a copy of this object that writes the given context into key audit records. */
   public UnfinishedSnapshots on(KeyAuditContext work) {
-    return new UnfinishedSnapshots(region, store, keys.on(work));
+    return new UnfinishedSnapshots(region, store, keys.on(work), caches);
   }
 
   /**

@@ -23,14 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An LRU cache of files that only save traffic: patches, and the files of interrupted attempts.
- * They are on the agent's disk, also if its store is a bucket. Any agent may delete any of them at
- * any time, so they are evicted when other data needs the space. No backup or scrub needs them.
- * Safe for use by many threads.
+ * An LRU cache of files that only save work: patches, the files of interrupted attempts, and what
+ * is known about unchanged blocks. They are on the agent's disk, also if its store is a bucket. Any
+ * agent may delete any of them at any time, so they are evicted when other data needs the space. No
+ * backup or scrub needs them. Safe for use by many threads.
  *
  * <pre>
  * spare/part.&lt;snapshotId&gt;.&lt;segment&gt;.&lt;attemptId&gt;
  * spare/patch.&lt;snapshotId&gt;.&lt;segment&gt;.&lt;older version&gt;
+ * spare/checks.&lt;snapshotId&gt;
+ * spare/pages.&lt;snapshotId&gt;
  * </pre>
  */
 public final class TransferCache {
@@ -59,6 +61,8 @@ public final class TransferCache {
 
   private static final String PART = "part.";
   private static final String PATCH = "patch.";
+  private static final String CHECKS = "checks.";
+  private static final String PAGES = "pages.";
   private static final String DRAFT = "draft.";
 
   private record Entry(Path path, long bytes, Instant usedAt) {
@@ -73,6 +77,16 @@ public final class TransferCache {
     Stream<SnapshotId> snapshots() {
       return Arrays.stream(name().split("\\."))
           .flatMap(word -> StoreLayout.snapshot(word).stream());
+    }
+
+    /**
+     * Whether the file may be an orphan. The others are useful for as long as their snapshots
+     * exist.
+     */
+    boolean expires() {
+      return name().startsWith(PATCH)
+          ? snapshots().count() == 1
+          : !name().startsWith(CHECKS) && !name().startsWith(PAGES);
     }
   }
 
@@ -150,6 +164,16 @@ public final class TransferCache {
     return directory.resolve(PATCH + newer + "." + segment + "." + older);
   }
 
+  /** Returns the path of the file with the MACs of a snapshot's checked frames. */
+  public Path checks(SnapshotId snapshot) {
+    return directory.resolve(CHECKS + snapshot);
+  }
+
+  /** Returns the path of the file with a snapshot's page fingerprints. */
+  public Path pages(SnapshotId snapshot) {
+    return directory.resolve(PAGES + snapshot);
+  }
+
   /**
    * Returns a unique temporary path for writing a patch file, which the caller renames to {@code
    * patch} when it is complete.
@@ -193,8 +217,10 @@ public final class TransferCache {
    */
   public void requireRoom() throws IOException {
     if (freeBytes() < WRITER_BYTES) {
-      // Evict patches before partial segments, or a copy on a small disk would lose its progress.
-      deleteOldest(entries(PATCH), WRITER_BYTES - freeBytes());
+      // Evict partial segments last, or a copy on a small disk would lose its progress.
+      for (String kind : List.of(PAGES, PATCH, CHECKS)) {
+        deleteOldest(entries(kind), WRITER_BYTES - freeBytes());
+      }
       if (disk.allFreeBytes() + doubled.get() <= disk.reserveBytes()) {
         evictFor(1);
         disk.require();
@@ -250,9 +276,7 @@ public final class TransferCache {
 
   private void sweep(List<Entry> all, Set<SnapshotId> existing, Instant now) {
     for (Entry file : all) {
-      boolean isStale =
-          (!file.name().startsWith(PATCH) || file.snapshots().count() == 1)
-              && file.usedAt().plus(UNFINISHED_AGE).isBefore(now);
+      boolean isStale = file.expires() && file.usedAt().plus(UNFINISHED_AGE).isBefore(now);
       if (isStale || !file.snapshots().allMatch(existing::contains)) {
         delete(file.path());
       }
@@ -261,8 +285,8 @@ public final class TransferCache {
   }
 
   /**
-   * Lists the files that count against the size limit: patches, including unfinished ones. Partial
-   * segments do not count, because they become images.
+   * Lists the files that count against the size limit, which are mostly patches. Partial segments
+   * do not count, because they become images.
    */
   private List<Entry> patches() {
     return entries("").stream().filter(file -> !file.name().startsWith(PART)).toList();

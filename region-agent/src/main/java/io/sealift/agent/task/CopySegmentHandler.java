@@ -24,6 +24,7 @@ import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.store.WritableSegmentFile;
+import io.sealift.blocks.disk.BlockCheckCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
@@ -217,7 +218,7 @@ public record CopySegmentHandler(
                 loan.block(),
                 context);
         work.target().resume(context.attempt(), writer, receiver);
-        receiver.take(older);
+        reuse(work, older, receiver);
         WholeBlockFetcher whole = new WholeBlockFetcher(pull, segment, receiver);
         if (base.isPresent() && whole.wantsPatch()) {
           patch.apply(receiver, pool, hub);
@@ -226,6 +227,18 @@ public record CopySegmentHandler(
         whole.getAll(context);
         return writer.finish(context.attempt());
       }
+    }
+  }
+
+  /** Writes the blocks that are equal in the older version. A repair hashes all of them. */
+  private void reuse(CopyAttempt work, DeltaBase older, SegmentReceiver receiver)
+      throws FailureException {
+    TaskMessage.CopySegment task = work.task();
+    try (BlockCheckCache checks =
+        task.isRepair().orElse(false) || !older.isPresent()
+            ? BlockCheckCache.NONE
+            : unfinished.caches().checks(bases, task.base(), work.target(), task.segment())) {
+      receiver.take(older, checks);
     }
   }
 

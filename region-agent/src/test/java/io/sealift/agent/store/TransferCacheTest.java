@@ -155,6 +155,18 @@ class TransferCacheTest {
   }
 
   @Test
+  void checksAndFingerprintsStayAsLongAsTheirSnapshot() throws Exception {
+    Path checks = created(spare.checks(NEWER), 100);
+    Path pages = created(spare.pages(NEWER), 100);
+    created(spare.checks(new SnapshotId("s-9")), 100);
+    created(spare.pages(new SnapshotId("s-9")), 100);
+
+    spare.sweep(store, START.plus(Duration.ofDays(400)));
+
+    assertThat(left()).containsExactlyInAnyOrder(checks, pages);
+  }
+
+  @Test
   void theSweepKeepsTheLimit() throws Exception {
     List<Path> patches = patches(4, 100);
 

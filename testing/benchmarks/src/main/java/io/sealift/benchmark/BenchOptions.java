@@ -36,7 +36,8 @@ final class BenchOptions {
       names = "--quick",
       description =
           "Use one image of 1 GiB in memory, and fewer rounds. Takes less than 5 minutes. With"
-              + " --only versions, compare with fewer programs, and shorten the outages.")
+              + " --only versions, compare with fewer programs, and shorten the outages."
+              + " With --only large-version, skip the other programs and the rebuilt disk.")
   boolean quick;
 
   @Option(names = "--json", paramLabel = "FILE", description = "Write all results to this file.")
@@ -104,8 +105,9 @@ final class BenchOptions {
           "Run only cases with one of these texts in their name, such as job, socat or import, or"
               + " these parts: scrub (a copy beside a scrub), debian (imports and exports of a"
               + " Debian disk), versions (its new versions: bytes, slow links, six sites, outages,"
-              + " and AES-GCM without AVX), large-version (one version with 8 GiB of data, or with"
-              + " --size, in --dir), nbd (reads from image serve), boot (a boot beside a running"
+              + " and AES-GCM without AVX), large-version (weekly updates of 4 GiB of real files,"
+              + " as root, in --dir; --size 4,16 adds a larger disk),"
+              + " nbd (reads from image serve), boot (a boot beside a running"
               + " copy), scale (a large cluster), fleet (30 sites behind NAT, as root, and a"
               + " simulated year). Default: all but large-version, scale and fleet.")
   List<String> only = List.of();
@@ -153,6 +155,11 @@ final class BenchOptions {
   /** The size in bytes for a part that measures only one image. */
   long firstSize(long usualBytes) {
     return sizes.isEmpty() ? usualBytes : imageSizes().get(0);
+  }
+
+  /** The sizes in bytes that {@code --size} has after its first one. */
+  List<Long> furtherSizes() {
+    return sizes.isEmpty() ? List.of() : imageSizes().subList(1, sizes.size());
   }
 
   ClusterSize clusterSize() {

@@ -102,10 +102,7 @@ final class BenchRun {
         new DeltaTransferBenchmark(options, rounds, progress).measure(disks, work, this::add);
       }
       if (options.wantsLargeVersion()) {
-        try (WorkDirectory onDisk = new WorkDirectory(options.directory.toAbsolutePath())) {
-          new LargeVersionBenchmark(disks, onDisk.path(), progress)
-              .measure(options.firstSize(LargeVersionBenchmark.DATA_BYTES), this::add);
-        }
+        new LargeVersionBenchmark(options, disks, progress, this::add).measure();
       }
     }
   }

@@ -1,94 +1,255 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.image.ImageMaker;
-import io.sealift.benchmark.image.TestImage;
-import io.sealift.benchmark.measure.Case;
-import io.sealift.benchmark.measure.InterleavedRunner;
+import io.sealift.benchmark.large.DiskBlocks;
+import io.sealift.benchmark.large.LargeDisk;
+import io.sealift.benchmark.large.StepCost;
+import io.sealift.benchmark.large.TwoSites;
+import io.sealift.benchmark.large.WeeklyPeer;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.ResultGroup;
 import io.sealift.benchmark.measure.ResultGroupBuilder;
+import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.SampleSeries;
-import io.sealift.benchmark.product.BenchCluster;
-import io.sealift.benchmark.product.ReplicationCopyCases;
-import io.sealift.benchmark.product.SourceImage;
-import io.sealift.benchmark.version.DebianVersion;
+import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.client.report.QuantityFormat;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Measures whether the time and the bytes of a new version grow in proportion to its data. The
- * disks consist of scrambled copies of the older and the rebuilt Debian disk. Each size is copied
- * once, to the first site and without a limit.
+ * Measures the weekly versions of a {@link LargeDisk}, each once. The third version is the ordinary
+ * week, because the second one may still fill caches. The first size has only real files. Each
+ * further size consists of copies of that disk, and shows whether the time grows in proportion.
  *
  * @param disks has the {@link DebianVersion}s
  */
-record LargeVersionBenchmark(Path disks, Path work, Consumer<String> progress) {
-  static final long DATA_BYTES = 8L << 30;
+record LargeVersionBenchmark(
+    BenchOptions options, Path disks, Consumer<String> progress, Consumer<ResultGroup> done) {
+  /** The default size, and the least one for which the goals hold. */
+  private static final long DATA_BYTES = 4L << 30;
 
-  /**
-   * Disk space for each scrambled copy: one file, and both versions in two stores, with some
-   * reserve.
-   */
-  private static final long SPACE_FOR_EACH_COPY = 2L << 30;
+  /** Space for the file, and for two compressed versions in two stores. */
+  private static final double SPACE_FACTOR = 2.7;
 
-  private static final String TITLE = "a large rebuilt disk, in proportion to a small one";
-  private static final String SMALL = "small";
-  private static final String LARGE = "large";
+  /** The same with the copies of the host, restic and rsync. */
+  private static final double SPACE_FACTOR_WITH_PEERS = 9;
 
-  void measure(long dataBytes, Consumer<ResultGroup> done)
-      throws IOException, InterruptedException {
-    try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
-      // The first copy of a process is slower, which would flatter the large one.
-      measure(cluster, "warm-up", 1);
-      Outcome small = measure(cluster, SMALL, 1);
-      if (!(small instanceof SampleSeries one)) {
-        new ResultGroupBuilder(List.of(small)).report(TITLE, done);
-        return;
-      }
-      int copies = (int) Math.ceil((double) dataBytes / one.bytes());
-      if (work.toFile().getUsableSpace() < copies * SPACE_FOR_EACH_COPY) {
-        String space = QuantityFormat.bytes(copies * SPACE_FOR_EACH_COPY);
-        done.accept(ResultGroup.skipped(TITLE, "less than %s free in %s".formatted(space, work)));
-        return;
-      }
-      ResultGroupBuilder ratios =
-          new ResultGroupBuilder(List.of(small, measure(cluster, LARGE, copies)));
-      ratios.add("data of the large disk", (double) copies * one.bytes() / (1 << 30), "GiB");
-      ratios.toTimePerByte(LARGE, SMALL);
-      ratios.toProcessorTimePerByte(LARGE, SMALL);
-      ratios.toTraffic(LARGE, SMALL, Requirements.MOST_TRAFFIC);
-      ratios.report(TITLE, done);
+  private static final double MIB = 1 << 20;
+  private static final String TITLE = "a large disk";
+  private static final String RELEASE = "release";
+  private static final String FIRST = "first version";
+  private static final String SECOND = "second version";
+  private static final String WEEK = "third version";
+  private static final String REBUILT = "rebuilt";
+
+  private record Version(String title, long dataBytes, StepCost cost) {
+    double sentShare() {
+      return (double) cost.linkBytes() / dataBytes;
     }
   }
 
-  private Outcome measure(BenchCluster cluster, String name, int copies)
-      throws IOException, InterruptedException {
-    progress.accept("%s, importing two versions".formatted(name));
-    try (SourceImage older = importCopies(cluster, name, DebianVersion.OLDER, copies);
-        SourceImage next = importCopies(cluster, name, DebianVersion.REBUILT, copies)) {
-      String olderCopy = older.copy(Optional.empty()).imageId().orElseThrow().value();
-      InterleavedRunner once = new InterleavedRunner(1, Duration.ZERO, Duration.ZERO, progress);
-      List<Case> cases = List.of(new ReplicationCopyCases(next).firstSite(name));
-      Outcome outcome = once.measure(cases, next.dataBytes(), Optional.empty()).get(0);
-      cluster.delete(BenchCluster.TARGET, olderCopy);
-      return outcome;
+  private interface Scenario {
+    Version run(TwoSites sites, LargeDisk disk) throws IOException, InterruptedException;
+  }
+
+  void measure() throws IOException, InterruptedException {
+    long realBytes = options.firstSize(DATA_BYTES);
+    Optional<String> missing =
+        TwoSites.missing().or(() -> missingSpace(SPACE_FACTOR_WITH_PEERS * realBytes));
+    if (missing.isPresent()) {
+      done.accept(ResultGroup.skipped(TITLE, missing.get()));
+      return;
+    }
+    Version week = inNewCluster(realBytes, 1, this::realDisk);
+    for (long bytes : options.furtherSizes()) {
+      int copies = Math.max(1, Math.round((float) bytes / realBytes));
+      Optional<String> noSpace = missingSpace(SPACE_FACTOR * copies * week.dataBytes());
+      if (noSpace.isPresent()) {
+        done.accept(ResultGroup.skipped(TITLE, noSpace.get()));
+      } else {
+        inNewCluster(realBytes, copies, (sites, disk) -> largerDisk(sites, disk, week));
+      }
     }
   }
 
-  private SourceImage importCopies(
-      BenchCluster cluster, String name, DebianVersion version, int copies)
+  private Optional<String> missingSpace(double bytes) {
+    Path directory = options.directory.toAbsolutePath();
+    return directory.toFile().getUsableSpace() >= bytes
+        ? Optional.empty()
+        : Optional.of(
+            "less than %s free in %s".formatted(QuantityFormat.bytes((long) bytes), directory));
+  }
+
+  /** Each disk needs its own cluster, because a site would reuse the data of another disk. */
+  private Version inNewCluster(long realBytes, int copies, Scenario scenario)
       throws IOException, InterruptedException {
-    TestImage disk = new ImageMaker(work).scrambled(version.in(disks), copies);
-    try {
-      return SourceImage.importAs(cluster, name, disk);
-    } finally {
-      Files.delete(disk.file());
+    try (WorkDirectory work = new WorkDirectory(options.directory.toAbsolutePath());
+        TwoSites sites = new TwoSites(work.path())) {
+      LargeDisk disk = new LargeDisk(disks, work.path().resolve("disk.raw"), realBytes, copies);
+      progress.accept("creating a disk and two sites in " + work.path());
+      disk.createParts();
+      sites.open();
+      return scenario.run(sites, disk);
     }
+  }
+
+  /** Returns the ordinary week. */
+  private Version realDisk(TwoSites sites, LargeDisk disk)
+      throws IOException, InterruptedException {
+    disk.create(1);
+    Version first = release(sites, disk, FIRST);
+    report(first, table(first, List.of()));
+    follow(sites, first);
+
+    disk.update(2);
+    Version second = release(sites, disk, SECOND);
+    progress.accept(second.title() + ", image follow: " + sites.follow().line());
+    for (WeeklyPeer peer : peers()) {
+      if (peer.missing().isEmpty()) {
+        progress.accept("preparing " + peer.label());
+        peer.prepare(disk.file());
+      }
+    }
+
+    disk.update(3);
+    Version week = release(sites, disk, WEEK);
+    reportWeek(disk, first, week);
+    follow(sites, week);
+    sites.verifyHost(disk.file());
+    if (!options.quick) {
+      rebuiltDisk(sites, disk);
+    }
+    return week;
+  }
+
+  private void reportWeek(LargeDisk disk, Version first, Version week)
+      throws IOException, InterruptedException {
+    double floor = DiskBlocks.readAndHashSeconds(disk.file());
+    ResultGroupBuilder table = table(week, sendWithPeers(disk));
+    table.add("updated packages", disk.updatedPackages(), "packages");
+    table.add("changed blocks", 100.0 * disk.changedBytes() / week.dataBytes(), "%");
+    table.add("floor: CPU time to read and hash the data once", floor, "s");
+    table.toTime(RELEASE, WeeklyPeer.RESTIC.label(), Optional.of(Requirements.WEEK_TO_RESTIC));
+    table.toTime(RELEASE, WeeklyPeer.RSYNC.label(), Optional.empty());
+    table.add(
+        "branch / its first copy",
+        week.cost().cpuSeconds(TwoSites.BRANCH) / first.cost().cpuSeconds(TwoSites.BRANCH),
+        "x the processor time",
+        Requirements.BRANCH_WEEK_TO_FIRST_COPY);
+    table.add(
+        "client / floor",
+        week.cost().cpuSeconds(TwoSites.CLIENT) / floor,
+        "x the processor time",
+        Requirements.CLIENT_WEEK_TO_FLOOR);
+    report(week, table);
+  }
+
+  private void rebuiltDisk(TwoSites sites, LargeDisk disk)
+      throws IOException, InterruptedException {
+    disk.rebuild();
+    Version rebuilt = release(sites, disk, REBUILT);
+    ResultGroupBuilder table = table(rebuilt, sendWithPeers(disk));
+    peers().forEach(peer -> table.toTime(RELEASE, peer.label(), Optional.empty()));
+    Version small = inNewCluster(0, 1, this::rebuiltDebian);
+    table.add(
+        "this disk / Debian alone",
+        rebuilt.sentShare() / small.sentShare(),
+        "x the traffic for each byte",
+        Requirements.MOST_TRAFFIC);
+    report(rebuilt, table);
+    follow(sites, rebuilt);
+    sites.verifyHost(disk.file());
+  }
+
+  private Version rebuiltDebian(TwoSites sites, LargeDisk disk)
+      throws IOException, InterruptedException {
+    disk.create(3);
+    release(sites, disk, "Debian alone");
+    disk.rebuild();
+    return release(sites, disk, "Debian alone, rebuilt");
+  }
+
+  private Version largerDisk(TwoSites sites, LargeDisk disk, Version realWeek)
+      throws IOException, InterruptedException {
+    disk.create(1);
+    Version first = release(sites, disk, FIRST);
+    report(first, table(first, List.of()));
+    disk.update(2);
+    release(sites, disk, SECOND);
+    disk.update(3);
+    Version week = release(sites, disk, WEEK);
+    ResultGroupBuilder table = table(week, List.of());
+    table.add(
+        "%d times the data / the real disk".formatted(disk.copies()),
+        week.cost().seconds() / realWeek.cost().seconds(),
+        "x the time",
+        Requirements.largerWeekToSmaller(disk.copies()));
+    report(week, table);
+    return week;
+  }
+
+  private Version release(TwoSites sites, LargeDisk disk, String name)
+      throws IOException, InterruptedException {
+    long dataBytes = disk.dataBytes();
+    String content = disk.copies() == 1 ? "real files" : "real files and scrambled copies of them";
+    String title = "%s of %s, %s".formatted(QuantityFormat.bytes(dataBytes), content, name);
+    progress.accept(title + ": importing");
+    StepCost cost = sites.release(disk.file());
+    progress.accept(title + ": " + cost.line());
+    return new Version(title, dataBytes, cost);
+  }
+
+  private void follow(TwoSites sites, Version version) throws IOException, InterruptedException {
+    String title = version.title() + ", image follow";
+    StepCost cost = sites.follow();
+    progress.accept(title + ": " + cost.line());
+    ResultGroupBuilder table = new ResultGroupBuilder(List.of());
+    table.add("time", cost.seconds(), "s");
+    cost.addRoles(table, version.dataBytes());
+    table.report(title, done);
+  }
+
+  private List<WeeklyPeer> peers() {
+    return options.quick ? List.of() : List.of(WeeklyPeer.values());
+  }
+
+  private List<Outcome> sendWithPeers(LargeDisk disk) throws IOException, InterruptedException {
+    List<Outcome> outcomes = new ArrayList<>();
+    for (WeeklyPeer peer : peers()) {
+      Optional<String> missing = peer.missing();
+      if (missing.isPresent()) {
+        outcomes.add(new Outcome.NotMeasured(peer.label(), missing.get()));
+        continue;
+      }
+      long dataBytes = disk.dataBytes();
+      Sample sample = peer.send(disk.file());
+      progress.accept(
+          String.format(
+              Locale.ROOT,
+              "%s: %.1f s, %.1f CPU s, sent %.2f MiB",
+              peer.label(),
+              sample.seconds(),
+              sample.cpuSeconds(),
+              sample.sentBytes() / MIB));
+      outcomes.add(new SampleSeries(peer.label(), dataBytes, List.of(sample)));
+    }
+    return outcomes;
+  }
+
+  private static ResultGroupBuilder table(Version version, List<Outcome> peers) {
+    List<Outcome> cases = new ArrayList<>(peers);
+    cases.add(0, new SampleSeries(RELEASE, version.dataBytes(), List.of(version.cost().total())));
+    ResultGroupBuilder table = new ResultGroupBuilder(cases);
+    table.add("link to the branch", version.cost().linkBytes() / MIB, "MiB");
+    version.cost().addRoles(table, version.dataBytes());
+    return table;
+  }
+
+  private void report(Version version, ResultGroupBuilder table) {
+    table.judgedIf(options.firstSize(DATA_BYTES) >= DATA_BYTES).report(version.title(), done);
   }
 }

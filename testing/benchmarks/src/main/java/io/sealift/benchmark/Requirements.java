@@ -86,7 +86,25 @@ final class Requirements {
   /** Traffic of a version, divided by its {@link TrafficBaseline}. */
   static final double TO_EARLIER_TRAFFIC = 1.05;
 
+  /** Time to the release of a large disk's updates, divided by that of restic's backup and copy. */
+  static final double WEEK_TO_RESTIC = 1;
+
+  /** The branch's CPU time for these updates, divided by that for its first copy. */
+  static final double BRANCH_WEEK_TO_FIRST_COPY = 0.4;
+
+  /**
+   * The client's CPU time for these updates, divided by that of reading and hashing the data once.
+   */
+  static final double CLIENT_WEEK_TO_FLOOR = 1.3;
+
   private Requirements() {}
+
+  /**
+   * Time to the release with this many times the data, divided by the smaller disk's: 4.4 for 4.
+   */
+  static double largerWeekToSmaller(int factor) {
+    return factor * 11 / 10.0;
+  }
 
   /** The requirements for versions of a Debian disk, over a link of 100 Mbit/s. */
   static List<Requirement> versions() {

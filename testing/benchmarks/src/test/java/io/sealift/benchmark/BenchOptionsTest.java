@@ -36,6 +36,8 @@ class BenchOptionsTest {
     options.sizes = List.of(0.1, 2.0);
 
     assertThat(options.imageSizes()).containsExactly(102L << 20, 2L << 30);
+    assertThat(options.furtherSizes()).containsExactly(2L << 30);
+    assertThat(new BenchOptions().furtherSizes()).isEmpty();
   }
 
   @Test

@@ -133,7 +133,7 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
         try (PartialExportFile part =
             PartialExportFile.open(
                 SidecarPath.of(file, TemplateDiskCache.PART), download.hashes(shown), layout)) {
-          download.toFile(part, file, shown);
+          download.toFile(part, part.cloneFrom(file), shown);
           part.publish(file, true);
         }
       }

@@ -18,6 +18,7 @@ import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SnapshotPlan;
@@ -162,7 +163,8 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         patched.map(
             pair ->
                 new TaskMessage.Patch(
-                    pair.atSource().isPresent(), HubRouting.isHub(state, task.region()))));
+                    pair.atSource().isPresent(), HubRouting.isHub(state, task.region()))),
+        state.job(target.jobId()).filter(job -> job.kind() == JobKind.REPAIR).map(job -> true));
   }
 
   /**

@@ -20,7 +20,7 @@ import java.util.concurrent.FutureTask;
  * JVM and its compiled code, while each has its own address. The namespace has no name, and
  * disappears with its last user. Needs root. Thread-safe.
  */
-final class NetworkHost implements AutoCloseable {
+public final class NetworkHost implements AutoCloseable {
 
   /** From {@code linux/sched.h}. */
   private static final int CLONE_NEWNET = 0x40000000;
@@ -28,12 +28,12 @@ final class NetworkHost implements AutoCloseable {
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final String threadId;
 
-  NetworkHost() throws IOException, InterruptedException {
+  public NetworkHost() throws IOException, InterruptedException {
     threadId = await(thread.submit(NetworkHost::enterNewNamespace));
   }
 
   /** Whether this user may create namespaces on this machine. */
-  static boolean isPermitted() throws IOException, InterruptedException {
+  public static boolean isPermitted() throws IOException, InterruptedException {
     return new ProcessBuilder("unshare", "--net", "--mount", "true").start().waitFor() == 0;
   }
 
@@ -45,7 +45,7 @@ final class NetworkHost implements AutoCloseable {
   }
 
   /** Identifies the namespace in {@code ip link ... netns ID}. */
-  String id() {
+  public String id() {
     return threadId;
   }
 
@@ -61,7 +61,7 @@ final class NetworkHost implements AutoCloseable {
   }
 
   /** Starts a process that Linux kills when this machine is closed, or when this JVM dies. */
-  Process spawn(ProcessBuilder process) throws IOException, InterruptedException {
+  public Process spawn(ProcessBuilder process) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
     command.addAll(process.command());
     return await(thread.submit(() -> process.command(command).start()));
@@ -72,7 +72,7 @@ final class NetworkHost implements AutoCloseable {
    *
    * @throws IOException with the output, if a command fails
    */
-  String shell(String script) throws IOException, InterruptedException {
+  public String shell(String script) throws IOException, InterruptedException {
     Process shell =
         spawn(
             new ProcessBuilder("sh", "-ec", "PATH=$PATH:/usr/sbin\n" + script)

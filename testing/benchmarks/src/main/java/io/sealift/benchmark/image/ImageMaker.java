@@ -1,13 +1,12 @@
 package io.sealift.benchmark.image;
 
-import io.sealift.blocks.disk.Disk;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -20,6 +19,7 @@ import java.util.stream.IntStream;
  */
 public record ImageMaker(Path directory) {
   private static final int CHUNK = 1 << 20;
+  private static final int BLOCK = 512 << 10;
 
   /** Two segments of a small disk. */
   private static final long SMALL_BYTES = 128 << 20;
@@ -40,36 +40,34 @@ public record ImageMaker(Path directory) {
   }
 
   /**
-   * Copies of a disk, one after the other. Each copy exchanges the values of its bytes in its own
-   * way, which is the same for all disks. So the copies compress like the disk, but do not match
-   * each other. Zeros stay zeros.
+   * Copies the start of a file to a later offset, and exchanges the values of the bytes in a way
+   * that depends only on this offset. So the copies compress like the original, but do not match
+   * each other. Zeros stay zeros. Writes only the blocks that change, so that holes stay.
    */
-  public TestImage scrambled(TestImage disk, int copies) throws IOException {
-    Path file = directory.resolve("scrambled.raw");
-    byte[] chunk = new byte[CHUNK];
+  public static void copyScrambled(Path file, long bytes, long offset) throws IOException {
+    byte[] table = substitution(offset);
+    byte[] block = new byte[BLOCK];
+    byte[] present = new byte[BLOCK];
     try (RandomAccessFile image = new RandomAccessFile(file.toFile(), "rw")) {
-      image.setLength(0);
-      image.setLength(copies * disk.sizeBytes());
-      for (int copy = 0; copy < copies; copy++) {
-        byte[] table = substitution(copy);
-        try (InputStream original = Files.newInputStream(disk.file())) {
-          for (int read; (read = original.readNBytes(chunk, 0, CHUNK)) > 0; ) {
-            if (Disk.isZero(chunk, read)) {
-              image.seek(image.getFilePointer() + read);
-              continue;
-            }
-            for (int i = 0; i < read; i++) {
-              chunk[i] = table[Byte.toUnsignedInt(chunk[i])];
-            }
-            image.write(chunk, 0, read);
-          }
+      image.setLength(Math.max(image.length(), offset + bytes));
+      for (long at = 0; at < bytes; at += BLOCK) {
+        int length = (int) Math.min(BLOCK, bytes - at);
+        image.seek(at);
+        image.readFully(block, 0, length);
+        for (int i = 0; i < length; i++) {
+          block[i] = table[Byte.toUnsignedInt(block[i])];
+        }
+        image.seek(offset + at);
+        image.readFully(present, 0, length);
+        if (!Arrays.equals(block, 0, length, present, 0, length)) {
+          image.seek(offset + at);
+          image.write(block, 0, length);
         }
       }
     }
-    return new TestImage(disk.kind(), file, copies * disk.sizeBytes());
   }
 
-  private static byte[] substitution(int seed) {
+  private static byte[] substitution(long seed) {
     List<Integer> values = new ArrayList<>(IntStream.range(1, 1 << Byte.SIZE).boxed().toList());
     Collections.shuffle(values, new Random(seed));
     byte[] table = new byte[1 << Byte.SIZE];

@@ -27,23 +27,6 @@ public final class ResultGroupBuilder {
         .ifPresent(all -> add(name + " / " + other, all.median() / seconds, "x the time", most));
   }
 
-  /** Adds the elapsed time for each byte of a case, divided by that of another one. */
-  public void toTimePerByte(String name, String other) {
-    divide(name, other, all -> 1 / all.rate(), "x the time for each byte", Optional.empty());
-  }
-
-  /**
-   * Like {@link #toTimePerByte}, for CPU time, which other work on the machine changes much less.
-   */
-  public void toProcessorTimePerByte(String name, String other) {
-    divide(
-        name,
-        other,
-        SampleSeries::cpuSecondsPerGib,
-        "x the processor time for each byte",
-        Optional.empty());
-  }
-
   /** Adds the processor time of a case, divided by that of another one. */
   public void toProcessorTime(String name, String other, double most) {
     divide(name, other, SampleSeries::cpuSeconds, "x the processor time", Optional.of(most));

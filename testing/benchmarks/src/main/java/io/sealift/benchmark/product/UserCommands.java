@@ -37,7 +37,7 @@ public record UserCommands(BenchCluster cluster, Path directory) {
 
   private static final long TINY_BYTES = 1 << 20;
 
-  static String launcher() {
+  public static String launcher() {
     return System.getProperty(LAUNCHER, "sealift");
   }
 

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  */
 public record Machine(
     String processor,
+    boolean hasShaInstructions,
     int cores,
     String memory,
     String kernel,
@@ -41,6 +42,8 @@ public record Machine(
     }
     return new Machine(
         field("/proc/cpuinfo", "model name"),
+        // The names on x86 and on ARM.
+        hasFlag("flags", "sha_ni") || hasFlag("Features", "sha2"),
         Runtime.getRuntime().availableProcessors(),
         field("/proc/meminfo", "MemTotal"),
         System.getProperty("os.name") + " " + System.getProperty("os.version"),
@@ -51,8 +54,20 @@ public record Machine(
   }
 
   public String line() {
-    return "%s, %s cores, %s, %s with %s, Java %s, %s"
-        .formatted(processor, cores, memory, kernel, congestionControl, java, cipher);
+    return "%s %s SHA instructions, %s cores, %s, %s with %s, Java %s, %s"
+        .formatted(
+            processor,
+            hasShaInstructions ? "with" : "without",
+            cores,
+            memory,
+            kernel,
+            congestionControl,
+            java,
+            cipher);
+  }
+
+  private static boolean hasFlag(String line, String flag) {
+    return List.of(field("/proc/cpuinfo", line).split(" ", -1)).contains(flag);
   }
 
   /** Returns the first line that starts with the name, without its label. */

@@ -51,6 +51,21 @@ restic-count() {
   echo $(($(size copy) - $(cat before)))
 }
 
+# The same for a file that changes in place. "copy" includes the backup, and can be repeated for each version.
+restic_weekly-prepare() {
+  RESTIC_PASSWORD=source restic -q -r from init
+  restic -q -r copy init --from-repo from --copy-chunker-params
+  # Later versions do not read the older data, so its compression would only take time.
+  RESTIC_PASSWORD=source restic -q -r from backup --compression off "$older"
+  restic -q -r copy copy --compression off --from-repo from
+}
+restic_weekly-copy() {
+  size copy >before
+  RESTIC_PASSWORD=source restic -q -r from backup "$newer"
+  restic -q -r copy copy --from-repo from latest
+}
+restic_weekly-count() { restic-count; }
+
 # Counts how much the store grows, and the index. The store is not encrypted.
 casync-prepare() {
   casync make --store=store.castr older.caibx "$older"

@@ -12,13 +12,15 @@ class ImageMakerTest {
   @Test
   void scrambledCopiesKeepRepeatsAndZerosButDifferFromEachOther(@TempDir Path directory)
       throws IOException {
-    Path disk = Files.write(directory.resolve("disk"), new byte[] {1, 2, 1, 0});
+    Path disk = Files.write(directory.resolve("disk"), new byte[] {1, 2, 1, 0, 9, 9, 9, 9});
 
-    TestImage image = new ImageMaker(directory).scrambled(new TestImage("disk", disk, 4), 2);
+    ImageMaker.copyScrambled(disk, 4, 4);
+    ImageMaker.copyScrambled(disk, 4, 8);
 
-    byte[] bytes = Files.readAllBytes(image.file());
+    byte[] bytes = Files.readAllBytes(disk);
     assertThat(bytes)
-        .containsExactly(bytes[0], bytes[1], bytes[0], 0, bytes[4], bytes[5], bytes[4], 0);
-    assertThat(bytes[0]).isNotIn(bytes[1], bytes[4], (byte) 0);
+        .containsExactly(
+            1, 2, 1, 0, bytes[4], bytes[5], bytes[4], 0, bytes[8], bytes[9], bytes[8], 0);
+    assertThat(bytes[4]).isNotIn(bytes[0], bytes[5], bytes[8], (byte) 0);
   }
 }

@@ -22,7 +22,8 @@ class JsonReportTest {
             "copies",
             List.of(new SampleSeries("copy", 100, List.of(new Sample(2, 3, 50)))),
             List.of(new Requirement.TrafficLimit("copy", 0.4)));
-    Machine machine = new Machine("EPYC", 2, "24 GiB", "Linux", "bbr", "17", "native", Map.of());
+    Machine machine =
+        new Machine("EPYC", true, 2, "24 GiB", "Linux", "bbr", "17", "native", Map.of());
     Path file = directory.resolve("results.json");
 
     JsonReport.write(file, machine, List.of(group));

@@ -1,0 +1,289 @@
+package io.sealift.benchmark.large;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.benchmark.fleet.NetworkHost;
+import io.sealift.benchmark.peer.Programs;
+import io.sealift.benchmark.product.UserCommands;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A head office and a branch with a replication rule, on a link without a limit. Each role and each
+ * command is a process of {@code ./sealift} that inherits this process's environment. Needs root.
+ * Confined to one thread.
+ */
+public final class TwoSites implements AutoCloseable {
+  public static final String CLIENT = "client";
+  public static final String BRANCH = "branch";
+  private static final String OFFICE = "head office's agent";
+  private static final String CONTROL = "Kafka and coordinator";
+
+  private static final String IMPORT = "image import --name web --region north --wait --timeout 1h";
+  private static final String FOLLOW =
+      "image follow web --region shop --once --disk-reserve 1GiB --run";
+
+  private static final String OFFICE_ADDRESS = "10.216.2.1";
+  private static final Duration TIMEOUT = Duration.ofHours(1);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Below this share of a core, an agent counts as idle. */
+  private static final double IDLE_LOAD = 0.1;
+
+  /** With the same boot id, the two sites would count as one machine. */
+  private static final String WITH_BOOT_ID =
+      "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
+
+  private final Path directory;
+  private final Site office = new Site("north", new NetworkHost());
+  private final Site branch = new Site("shop", new NetworkHost());
+  private final Map<String, List<Process>> servers = new LinkedHashMap<>();
+
+  private boolean hasRule;
+
+  private interface Step {
+    Usage run() throws IOException, InterruptedException;
+  }
+
+  private record Site(String region, NetworkHost host) {}
+
+  private interface Condition {
+    boolean holds() throws IOException, InterruptedException;
+  }
+
+  /** Takes an empty directory. Only root may own it and its parents, because it gets a hook. */
+  public TwoSites(Path directory) throws IOException, InterruptedException {
+    this.directory = directory;
+  }
+
+  /** Why the sites cannot run on this machine. Empty if they can. */
+  public static Optional<String> missing() throws IOException, InterruptedException {
+    if (!NetworkHost.isPermitted()) {
+      return Optional.of("only root can create networks");
+    }
+    return Programs.missing("ip", "iproute2")
+        .or(() -> Programs.missing("time", "time"))
+        .or(() -> Programs.missing("qemu-img", "qemu-utils"));
+  }
+
+  /** Sets both sites up, and returns when their agents are online. */
+  public void open() throws IOException, InterruptedException {
+    office.host().shell("ip link add wan type veth peer wan netns " + branch.host().id());
+    configure(office, OFFICE_ADDRESS);
+    configure(branch, "10.216.2.2");
+    run(office, "server init --json --region north --dir north --host " + OFFICE_ADDRESS);
+    startServer(OFFICE, office, "region-agent");
+    startServer(CONTROL, office, "kafka");
+    startServer(CONTROL, office, "coordinator");
+    await("the API", () -> !office.host().shell("ss -Hltn sport = 9104").isBlank());
+    await("the head office's agent", () -> onlineRegions() == 1);
+    String join = json("region add shop").required("command").asText();
+    run(branch, join.substring(join.indexOf("join ")) + " --dir shop");
+    startServer(BRANCH, branch, "region-agent");
+    await("the branch's agent", () -> onlineRegions() == 2);
+
+    Path hook =
+        Files.writeString(
+            directory.resolve("hook"), "#!/bin/sh\nln -sf \"$SEALIFT_DISK\" \"$0.qcow2\"\n");
+    Files.setPosixFilePermissions(hook, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private void configure(Site site, String address) throws IOException, InterruptedException {
+    site.host()
+        .shell(
+            "ip link set lo up; ip link set wan up; ip address add %s/24 dev wan"
+                .formatted(address));
+    Files.writeString(directory.resolve(site.region() + ".boot-id"), UUID.randomUUID().toString());
+  }
+
+  private long onlineRegions() throws IOException, InterruptedException {
+    return json("region list").findValues("agents").stream()
+        .filter(agents -> agents.asInt() > 0)
+        .count();
+  }
+
+  /** Imports the next version at the head office, and waits until the branch has it too. */
+  public StepCost release(Path disk) throws IOException, InterruptedException {
+    if (hasRule) {
+      return measure(CLIENT, () -> run(office, IMPORT, disk));
+    }
+    // A rule needs an image, so the first copy is started by hand.
+    StepCost first =
+        measure(
+            CLIENT,
+            () -> {
+              Usage client = run(office, IMPORT, disk);
+              run(office, "image copy web --to shop --wait");
+              return client;
+            });
+    // To save space, each store has at most two versions at a time.
+    run(office, "image replicate web --to shop --keep 1 --grace 0s");
+    hasRule = true;
+    return first;
+  }
+
+  /** Fetches the latest version to a host at the branch. */
+  public StepCost follow() throws IOException, InterruptedException {
+    StepCost all = measure("host", () -> run(branch, FOLLOW, directory.resolve("hook")));
+    Map<String, Usage> roles = new LinkedHashMap<>(all.roles());
+    roles.keySet().removeAll(List.of(OFFICE, CONTROL));
+    return new StepCost(all.seconds(), all.linkBytes(), roles);
+  }
+
+  /** Fails unless the host's disk has the same content as this raw file. */
+  public void verifyHost(Path disk) throws IOException, InterruptedException {
+    Programs.run(
+        directory,
+        List.of("qemu-img", "compare", "-f", "qcow2", "-F", "raw", "hook.qcow2", disk.toString()),
+        TIMEOUT);
+  }
+
+  /** The time ends with the command. The servers' usage includes their work after it. */
+  private StepCost measure(String role, Step step) throws IOException, InterruptedException {
+    Map<String, Usage> before = serverUsage();
+    long linkBefore = linkBytes();
+    long start = System.nanoTime();
+    Usage command = step.run();
+    double seconds = (System.nanoTime() - start) / 1e9;
+    long link = linkBytes() - linkBefore;
+    await(
+        "the deletion of the previous version",
+        () -> versionsAt(office) == 1 && versionsAt(branch) == 1);
+    await("idle agents", this::areAgentsIdle);
+
+    Map<String, Usage> roles = new LinkedHashMap<>();
+    roles.put(role, command);
+    roles.putAll(serverUsage());
+    before.forEach((server, earlier) -> roles.merge(server, earlier, Usage::since));
+    return new StepCost(seconds, link, roles);
+  }
+
+  private Map<String, Usage> serverUsage() throws IOException {
+    Map<String, Usage> usage = new LinkedHashMap<>();
+    for (Map.Entry<String, List<Process>> role : servers.entrySet()) {
+      usage.put(role.getKey(), Usage.readAndResetPeak(role.getValue()));
+    }
+    return usage;
+  }
+
+  private long linkBytes() throws IOException, InterruptedException {
+    JsonNode link =
+        StrictJson.mapper().readTree(branch.host().shell("ip -json -stats link show wan"));
+    return link.requiredAt("/0/stats64/rx/bytes").asLong()
+        + link.requiredAt("/0/stats64/tx/bytes").asLong();
+  }
+
+  private int versionsAt(Site site) throws IOException {
+    return Directories.list(directory.resolve(site.region()).resolve("store/snapshots")).size();
+  }
+
+  private boolean areAgentsIdle() throws InterruptedException {
+    List<Process> agents =
+        Stream.of(OFFICE, BRANCH)
+            .flatMap(role -> servers.getOrDefault(role, List.of()).stream())
+            .toList();
+    double before = Usage.cpuSecondsOf(agents);
+    TimeUnit.SECONDS.sleep(1);
+    return Usage.cpuSecondsOf(agents) - before < IDLE_LOAD * agents.size();
+  }
+
+  /** A failed check counts as "not yet", because a server may be starting. */
+  private static void await(String what, Condition condition)
+      throws IOException, InterruptedException {
+    IOException failure = null;
+    for (long end = System.nanoTime() + WAIT_TIMEOUT.toNanos(); System.nanoTime() - end < 0; ) {
+      try {
+        if (condition.holds()) {
+          return;
+        }
+      } catch (IOException e) {
+        failure = e;
+      }
+      TimeUnit.SECONDS.sleep(1);
+    }
+    throw new IOException("timed out waiting for " + what, failure);
+  }
+
+  private void startServer(String role, Site site, String program)
+      throws IOException, InterruptedException {
+    String files = directory.resolve(site.region()).resolve(program).toString();
+    ProcessBuilder server =
+        processAt(
+                site, List.of(UserCommands.launcher(), program, "--config", files + ".properties"))
+            .redirectErrorStream(true)
+            .redirectOutput(Path.of(files + ".log").toFile());
+    servers.computeIfAbsent(role, unused -> new ArrayList<>()).add(site.host().spawn(server));
+  }
+
+  private JsonNode json(String line) throws IOException, InterruptedException {
+    run(office, line + " --json");
+    String output = Files.readString(directory.resolve("output"));
+    // A profiler may print lines before and after the JSON.
+    return StrictJson.mapper().readTree(output.replaceFirst("(?s)[^{]*(.*}).*", "$1"));
+  }
+
+  /** Runs a command, which must succeed. The files are its last arguments. */
+  private Usage run(Site site, String line, Path... files)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("time", "-o", "usage", "-f", Usage.TIME_FORMAT));
+    command.addAll(List.of("setpriv", "--pdeathsig", "KILL", UserCommands.launcher()));
+    command.addAll(List.of(line.split(" ", -1)));
+    Stream.of(files).map(Path::toString).forEach(command::add);
+    Path output = directory.resolve("output");
+    Path errors = directory.resolve("errors");
+    Process process =
+        site.host()
+            .spawn(
+                processAt(site, command)
+                    .redirectOutput(output.toFile())
+                    .redirectError(errors.toFile()));
+    if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+      process.destroyForcibly();
+      throw new IOException(
+          "sealift %s failed: %s%s"
+              .formatted(line, Files.readString(output), Files.readString(errors)));
+    }
+    return Usage.parse(Files.readString(directory.resolve("usage")));
+  }
+
+  private ProcessBuilder processAt(Site site, List<String> command) {
+    ProcessBuilder process =
+        new ProcessBuilder(
+            "unshare", "--mount", "sh", "-c", WITH_BOOT_ID, site.region() + ".boot-id");
+    process.command().addAll(command);
+    for (String home : List.of("XDG_CONFIG_HOME", "XDG_CACHE_HOME")) {
+      process.environment().put(home, directory.resolve(home.toLowerCase(Locale.ROOT)).toString());
+    }
+    return process.directory(directory.toFile());
+  }
+
+  /** Lets the servers shut down, so that a profiler can write its results. Kafka is the last. */
+  @Override
+  public void close() {
+    for (String role : List.of(BRANCH, OFFICE, CONTROL)) {
+      List<Process> processes = new ArrayList<>(servers.getOrDefault(role, List.of()));
+      Collections.reverse(processes);
+      for (Process process : processes) {
+        process.destroy();
+        process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join();
+        process.destroyForcibly().onExit().join();
+      }
+    }
+    office.host().close();
+    branch.host().close();
+  }
+}
