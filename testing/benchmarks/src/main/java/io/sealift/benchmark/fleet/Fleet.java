@@ -202,6 +202,18 @@ final class Fleet implements AutoCloseable {
         .toList();
   }
 
+  /**
+   * Returns the milliseconds of one request from the head office, so without the uplink's queue.
+   */
+  double timeRequest() throws IOException, InterruptedException {
+    return ask(
+        api -> {
+          long start = System.nanoTime();
+          api.call(RegionApi.LIST_REGIONS);
+          return (System.nanoTime() - start) / 1e6;
+        });
+  }
+
   /** Returns the problems that {@link #await} has seen since the last call. */
   List<String> takeSeenProblems() {
     List<String> seen = List.copyOf(seenProblems);

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 /** Measures thirty real sites with faults, and simulates a year and 300 sites. */
 public record FleetBenchmark(Consumer<String> progress, Consumer<ResultGroup> done) {
 
-  private static final String REAL = "30 real agents behind NAT, with the real broker";
+  private static final String REAL =
+      "30 real agents behind NAT, with the real broker and one open port";
   private static final String SIMULATED = "; the real engine with simulated agents and time";
   private static final double MIB = 1 << 20;
 
@@ -42,7 +43,7 @@ public record FleetBenchmark(Consumer<String> progress, Consumer<ResultGroup> do
     fleet.growTo(FleetScenario.FEW_SITES);
     ReleaseCost few = fleet.smallReleases();
     progress.accept("releases to 30 real sites");
-    fleet.growTo(FleetScenario.SITES);
+    FleetScenario.ApiLatencies api = fleet.growAndCompareRoutes();
     ReleaseCost all = fleet.smallReleases();
     int statusLines = fleet.status().lines();
     progress.accept("an outage of the head office's uplink");
@@ -58,6 +59,17 @@ public record FleetBenchmark(Consumer<String> progress, Consumer<ResultGroup> do
     values.add("the worst site's data in an outage / payload", outage.worstData(), "x", 1.3);
     values.add("CPU time of Kafka and coordinator for a release", all.cpuSeconds(), "s");
     values.add("journal records for a release", all.journalRecords(), "records");
+    values.add("the API's median time during direct copies", api.direct().medianMillis(), "ms");
+    values.add(
+        "the same through the one port / direct",
+        api.tunnelled().medianMillis() / api.direct().medianMillis(),
+        "x",
+        2);
+    values.add(
+        "its 90th percentile / direct",
+        api.tunnelled().p90Millis() / api.direct().p90Millis(),
+        "x",
+        2);
     values.report(REAL, done);
   }
 

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * A router between a head office and its branches. Like NAT, it drops each new connection to a
- * branch. The head office's uplink has 40 Mbit/s. Confined to one thread.
+ * branch. The head office has one open port, and its uplink has 40 Mbit/s. Confined to one thread.
  */
 final class FleetNetwork implements AutoCloseable {
 
@@ -31,8 +31,11 @@ final class FleetNetwork implements AutoCloseable {
     /** Everything, in both directions. */
     ALL("ip daddr BRANCH", "ip saddr BRANCH"),
 
+    /** Blocks and Kafka's messages, which the router cannot tell apart in one port. */
+    RECEIVED("ip daddr BRANCH"),
+
     /** From the ports of the head office's agent. */
-    DATA("ip daddr BRANCH tcp sport 9102-9103"),
+    DIRECT("ip daddr BRANCH tcp sport 9102-9103"),
 
     TO_OTHER_BRANCHES("ip saddr BRANCH ip daddr 10.216.0.0/24");
 
@@ -53,6 +56,7 @@ final class FleetNetwork implements AutoCloseable {
         tc qdisc add dev branches root tbf rate 40mbit burst 64k latency 100ms
         nft 'table ip fleet {
           set cut { type ipv4_addr; }
+          set ports { type inet_service; elements = { 8080 }; }
           chain count { }
           chain pass {
             type filter hook forward priority 0
@@ -60,6 +64,8 @@ final class FleetNetwork implements AutoCloseable {
             ip daddr @cut drop
             jump count
             ip daddr 10.216.0.0/24 tcp flags & (syn|ack) == syn drop
+            oifname north tcp dport != @ports tcp flags & (syn|ack) == syn drop
+            oifname north tcp dport != @ports tcp dport 9102-9103 reject with tcp reset
           }
         }'
         """);
@@ -114,6 +120,12 @@ final class FleetNetwork implements AutoCloseable {
     names.forEach(
         name -> rules.append("add element ip fleet cut { %s };".formatted(site(name).address())));
     router.shell("nft '%s'".formatted(rules));
+  }
+
+  /** Opens or closes the ports of the head office's agent. Closing resets their connections. */
+  void allowDirectBlocks(boolean isAllowed) throws IOException, InterruptedException {
+    router.shell(
+        "nft '%s element ip fleet ports { 9102, 9103 }'".formatted(isAllowed ? "add" : "delete"));
   }
 
   /** Sets the speed of the lines to these branches, as {@code 256kbit}. */

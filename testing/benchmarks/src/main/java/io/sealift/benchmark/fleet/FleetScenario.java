@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The steps that the fleet's benchmark and its test share. Each returns what it has counted, and
@@ -61,7 +62,8 @@ final class FleetScenario {
   /**
    * A release with a fault in its middle.
    *
-   * @param worstData the most bytes that a site fetched, divided by the size of the change
+   * @param worstData the most bytes that a site received, without backups, divided by the size of
+   *     the change
    * @param problems all that were shown at any time
    * @param status at the end of the fault
    */
@@ -75,6 +77,16 @@ final class FleetScenario {
    */
   record StragglerResult(
       FaultResult release, List<String> absent, double sendRate, long finishedSlowSites) {}
+
+  /**
+   * The API's response times while all sites copy a whole disk.
+   *
+   * @param directShare the part of the sites' bytes that did not pass the coordinator
+   */
+  record ApiLatency(double medianMillis, double p90Millis, double directShare) {}
+
+  /** The same release with open ports at the head office's agent, and through the one port. */
+  record ApiLatencies(ApiLatency direct, ApiLatency tunnelled) {}
 
   private record NameListing(List<NameJson> names) {}
 
@@ -100,12 +112,49 @@ final class FleetScenario {
     recover();
   }
 
+  /**
+   * Joins all sites, and compares both routes for blocks. The agent's ports open before the joins,
+   * because the first sites keep using their tunnels for some minutes.
+   */
+  ApiLatencies growAndCompareRoutes() throws IOException, InterruptedException {
+    network.allowDirectBlocks(true);
+    growTo(SITES);
+    fleet.await(
+        "direct copies to all sites",
+        () -> {
+          finish(publish(SMALL_CHANGE_BYTES));
+          return !network.bytes(Flow.DIRECT).bySite().containsValue(0L);
+        });
+    ApiLatency direct = latencyDuringRelease();
+    network.allowDirectBlocks(false);
+    return new ApiLatencies(direct, latencyDuringRelease());
+  }
+
+  private ApiLatency latencyDuringRelease() throws IOException, InterruptedException {
+    SiteBytes directBefore = network.bytes(Flow.DIRECT);
+    RunningRelease release = new RunningRelease(DISK_BYTES);
+    release.awaitQuarter();
+    List<Double> millis = new ArrayList<>();
+    do {
+      for (int request = 0; request < 10; request++) {
+        millis.add(fleet.timeRequest());
+        TimeUnit.MILLISECONDS.sleep(100);
+      }
+    } while (!release.command.isDone() && release.data().total() < (long) SITES * DISK_BYTES);
+    finish(release.command);
+    Collections.sort(millis);
+    return new ApiLatency(
+        millis.get(millis.size() / 2),
+        millis.get(millis.size() * 9 / 10),
+        (double) network.bytes(Flow.DIRECT).minus(directBefore).total() / release.data().total());
+  }
+
   ReleaseCost smallReleases() throws IOException, InterruptedException {
     fleet.pass(QUIET);
-    SiteBytes atRest = bytesWithoutBackups();
+    SiteBytes atRest = bytesWithoutBackups(Flow.ALL);
     long restStart = System.nanoTime();
     fleet.pass(QUIET);
-    SiteBytes before = bytesWithoutBackups();
+    SiteBytes before = bytesWithoutBackups(Flow.ALL);
     long start = System.nanoTime();
     double heartbeatsPerNano = (double) before.minus(atRest).median() / (start - restStart);
 
@@ -115,7 +164,7 @@ final class FleetScenario {
     for (int release = 0; release < RELEASES; release++) {
       outputs.add(finish(publish(SMALL_CHANGE_BYTES)));
     }
-    double bytes = bytesWithoutBackups().minus(before).median();
+    double bytes = bytesWithoutBackups(Flow.ALL).minus(before).median();
     return new ReleaseCost(
         bytes / RELEASES,
         (bytes - heartbeatsPerNano * (System.nanoTime() - start)) / RELEASES,
@@ -124,8 +173,8 @@ final class FleetScenario {
         Collections.max(outputs, Comparator.comparingInt(Output::lines)));
   }
 
-  private SiteBytes bytesWithoutBackups() throws IOException, InterruptedException {
-    return network.bytes(Flow.ALL).minus(fleet.receivedBackups());
+  private SiteBytes bytesWithoutBackups(Flow flow) throws IOException, InterruptedException {
+    return network.bytes(flow).minus(fleet.receivedBackups());
   }
 
   /** Restarts Kafka, the coordinator and the source's agent during a release. */
@@ -227,7 +276,7 @@ final class FleetScenario {
   }
 
   private final class RunningRelease {
-    private final SiteBytes before = network.bytes(Flow.DATA);
+    private final SiteBytes before = bytesWithoutBackups(Flow.RECEIVED);
     private final int changedBytes;
     private final Future<Output> command;
 
@@ -237,7 +286,7 @@ final class FleetScenario {
     }
 
     SiteBytes data() throws IOException, InterruptedException {
-      return network.bytes(Flow.DATA).minus(before);
+      return bytesWithoutBackups(Flow.RECEIVED).minus(before);
     }
 
     void awaitQuarter() throws IOException, InterruptedException {

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Thirty real agents behind NAT, with the real broker. Asserts counts and bytes, but no times.
- * Joining takes minutes, so all steps share one fleet, and a failed assertion does not end the run.
+ * Thirty real agents behind NAT, with the real broker and one open port. Asserts counts and bytes,
+ * but no times. Joining takes minutes, so all steps share one fleet, and a failed assertion does
+ * not end the run.
  */
 @RequiresPrograms({"ip", "nft", "tc", "setpriv", "unshare"})
 class FleetIT {
@@ -48,11 +49,14 @@ class FleetIT {
       throws Exception {
     scenario.growTo(FleetScenario.FEW_SITES);
     ReleaseCost few = scenario.smallReleases();
-    scenario.growTo(FleetScenario.SITES);
+    blocksTakeTheDirectRouteWhileItIsOpen(scenario.growAndCompareRoutes());
     SiteBytes probes = fleet.network.bytes(Flow.TO_OTHER_BRANCHES);
     long repeated = fleet.metric(REPEATED_TASKS);
 
     ReleaseCost many = scenario.smallReleases();
+    System.out.printf(
+        "figure: bytes of a release: %.0f among 5 sites, %.0f among 30%n",
+        few.addedBytes(), many.addedBytes());
 
     all.assertThat(many.addedBytes())
         .as("%s and %s", few, many)
@@ -65,6 +69,12 @@ class FleetIT {
     assertLines(scenario.status().succeeded(), SCREEN_LINES);
   }
 
+  private void blocksTakeTheDirectRouteWhileItIsOpen(FleetScenario.ApiLatencies routes) {
+    System.out.println("figure: " + routes);
+    all.assertThat(routes.direct().directShare()).as("with open ports").isGreaterThan(0.9);
+    all.assertThat(routes.tunnelled().directShare()).as("with one port").isLessThan(0.01);
+  }
+
   private void aRestartMakesNoSiteOffline(FaultResult restart) {
     all.assertThat(restart.problems())
         .isSubsetOf("COORDINATOR_NOT_READY cluster", "KAFKA_UNAVAILABLE cluster");
@@ -73,6 +83,7 @@ class FleetIT {
   }
 
   private void anOutageIsOneProblem(FaultResult outage) {
+    System.out.printf("figure: data in an outage: %.2f times the change%n", outage.worstData());
     all.assertThat(outage.problems()).hasSize(1).noneMatch(problem -> problem.contains("shop-"));
     all.assertThat(outage.worstData()).as("data in an outage").isBetween(1.0, 1.3);
     assertLines(outage.status(), SCREEN_LINES);

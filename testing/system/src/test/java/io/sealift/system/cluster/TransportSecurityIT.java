@@ -262,6 +262,7 @@ class TransportSecurityIT {
                 server.replace("listen 443", "listen 127.0.0.1:" + right),
                 server
                     .replace("listen 443", "listen 127.0.0.1:" + wrong)
+                    .replaceAll("limit_\\w+_zone .*", "")
                     .replace("$http_host", "$host")));
     try (SealiftProcess nginx =
         new Workplace(directory, Map.of()).start("nginx -e stderr -p \"$PWD\" -c nginx.conf")) {

@@ -173,7 +173,6 @@ final class Branch {
 
     await().untilAsserted(() -> assertThat(shop.fail(DISK_KEY)).contains("access key"));
     await()
-        // The copy over the closed link still waits, so the exit code is 1.
         .untilAsserted(
             () ->
                 assertThat(office.run("sealift status || true"))

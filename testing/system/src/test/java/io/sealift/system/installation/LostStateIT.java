@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A head office under systemd loses decisions twice, while its branch keeps running. The
- * installation is slow, so the tests share it.
+ * installation is slow, so the tests share it. The head office's only open port is 443, for which
+ * its service needs a capability.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -28,7 +29,7 @@ class LostStateIT {
   private static final String SERVICES = "sealift-{kafka,coordinator,region-agent}";
   private static final String KEY_FILE = "/var/lib/sealift/coordinator/administrator.env";
   private static final String LOGIN =
-      "sealift login https://north.example:8080 --ca /etc/sealift/tls/agent/ca.pem <";
+      "sealift login https://north.example --ca /etc/sealift/tls/agent/ca.pem <";
   private static final String JOURNAL =
       "journal=$(ls /var/lib/sealift/kafka/data/sealift.journal-0/*.log | tail -1)";
 
@@ -45,14 +46,14 @@ class LostStateIT {
   @BeforeAll
   void install(@TempDir Path directory) throws IOException {
     lab = Optional.of(new Lab(directory));
-    lab.get().boot(office().name(), Debian.withQemu());
+    lab.get().boot(office().name(), Debian.withQemu()).allowOnly(443);
     lab.get().bootBehindNat(shop().name(), Debian.withQemu());
     for (Machine machine : List.of(office(), shop())) {
       machine.run(Machine.QUICK_START, "dpkg --install /mnt/sealift_*.deb");
     }
     office()
         .run(
-            "sealift server init --host north.example --region north",
+            "sealift server init --host north.example --region north --set coordinator.port=443",
             "sealift region add shop >/mnt/join");
     shop().run("$(cat /mnt/join)");
     for (String host : List.of("thief", "host")) {

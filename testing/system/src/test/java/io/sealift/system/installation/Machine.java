@@ -2,6 +2,7 @@ package io.sealift.system.installation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -59,6 +60,11 @@ record Machine(Lab lab, String name) {
     lab.command("new-disk", name);
     switchOn();
     run(QUICK_START, "apt install /mnt/sealift_*.deb");
+  }
+
+  /** From now on, a firewall drops all connections from other machines, except to these ports. */
+  void allowOnly(Integer... ports) {
+    lab.command(Stream.concat(Stream.of("firewall", name), Stream.of(ports)).toArray());
   }
 
   /** From now on, packets between this site and all others vanish. */

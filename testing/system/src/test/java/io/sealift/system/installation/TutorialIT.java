@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Types the tutorial on three machines with systemd, of which one is behind NAT, and compares the
- * output. The installation takes minutes, so the tests share it, and run in a fixed order.
+ * output. Firewalls pass one port to the head office, and none to a branch. The installation takes
+ * minutes, so the tests share it, and run in a fixed order.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -66,6 +67,8 @@ class TutorialIT {
     for (String name : BOTH) {
       machines.put(name, opened.boot(name, Debian.withQemu()));
     }
+    machine("north.example").allowOnly(8080);
+    machine("south.example").allowOnly();
     machines.put(CLOSED, opened.bootBehindNat(CLOSED, Debian.withQemu()));
     machines.values().forEach(machine -> machine.run(Machine.QUICK_START, "cp /mnt/*.deb ."));
     run(
@@ -73,6 +76,7 @@ class TutorialIT {
         List.of(
             "head -c 24M /dev/urandom >/mnt/web.raw; truncate -s 100M /mnt/web.raw",
             "qemu-img convert -O qcow2 /mnt/web.raw web.qcow2",
+            "cp /mnt/web.raw /mnt/web-1.raw",
             "dd if=/dev/urandom of=/mnt/web.raw bs=1M count=1 conv=notrunc",
             "qemu-img convert -O qcow2 /mnt/web.raw web-2.qcow2",
             "systemd-run python3 /mnt/chat"));
@@ -135,16 +139,44 @@ class TutorialIT {
 
   @Test
   @Order(1)
-  void aSiteBehindNatReadsItsCopyAndIsReportedAsClosed() {
-    run(
-        "north.example",
-        List.of(
-            "sealift status | grep 'closed: 192.168.8.3:9102'",
-            "sealift image copy web --region shop --to north --name back --dry-run | grep 'north"
-                + " cannot reach shop at 192.168.8.3:9102'",
-            "sealift image copy web --region shop --to north --name back --wait --timeout 8s 2>&1 |"
-                + " grep 192.168.8.3:9102"));
-    run(CLOSED, List.of("sealift image export web --output web.raw", "cmp web.raw /mnt/web.raw"));
+  void aSiteBehindNatReadsItsCopyAndSendsItsOwnImageToAllOthers() {
+    Machine office = machine("north.example");
+    machine(CLOSED).run("sealift image export web --output web.raw", "cmp web.raw /mnt/web.raw");
+    importNewBytes(machine(CLOSED), "kiosk", "shop");
+
+    // South comes first, so that only the shop can be its source.
+    office.run(
+        "sealift image copy kiosk --region shop --to south --wait --timeout 4m",
+        "sealift image copy kiosk --region shop --to north --wait --timeout 4m");
+
+    awaitImage(machine("south.example"), "kiosk", "south", "kiosk.raw");
+    awaitImage(office, "kiosk", "north", "kiosk.raw");
+  }
+
+  @Test
+  @Order(1)
+  void aRunnerImportsAndExportsThroughTheOnePort() {
+    Machine runner = machine("south.example");
+    runner.run(": </dev/tcp/north.example/8080");
+    for (int closed : List.of(9092, 9102, 9103)) {
+      runner.fail("timeout 1 bash -c ': </dev/tcp/north.example/%d'".formatted(closed));
+    }
+
+    importNewBytes(runner, "build", "north");
+
+    runner.run(
+        "export SEALIFT_LOGIN=$(cat /mnt/push.login)",
+        "sealift image export build --region north --output build.raw",
+        "cmp build.raw /mnt/build.raw");
+  }
+
+  private void importNewBytes(Machine runner, String name, String region) {
+    machine("north.example")
+        .run("sealift account key-create administrator --allow push >/mnt/push.login");
+    runner.run(
+        "export SEALIFT_LOGIN=$(cat /mnt/push.login)",
+        "head -c 2M /dev/urandom >/mnt/%s.raw".formatted(name),
+        "sealift image import /mnt/%s.raw --region %s".formatted(name, region));
   }
 
   @Test
@@ -230,7 +262,7 @@ class TutorialIT {
         "qemu-img compare --object secret,id=key,file=secret --image-opts"
             + " driver=qcow2,file.filename=/mnt/survivor.qcow2,encrypt.key-secret=key"
             + " driver=raw,file.filename=/mnt/web.raw");
-    awaitImage(shop, "web", "shop");
+    awaitImage(shop, "web", "shop", "web.raw");
   }
 
   /** Only the shop has {@code till}, and {@code later} is newer than the backup. */
@@ -238,6 +270,7 @@ class TutorialIT {
   @Order(5)
   void aDestroyedHeadOfficeComesBackFromOneFileOfTheBranchBehindNat() throws IOException {
     Machine office = machine("north.example");
+    Machine south = machine("south.example");
     office.run(
         "sealift region add south >/mnt/saved-join",
         "head -c 2M /dev/urandom >/mnt/original.raw",
@@ -246,7 +279,9 @@ class TutorialIT {
     awaitTheBackupAtTheShop();
     List<PageCommands.Typed> restore = section("Restore the head office");
     restore.stream().filter(typed -> typed.machine().equals("shop")).forEach(this::type);
+    south.allowOnly(9102, 9103);
     office.run("sealift image import /mnt/web.raw --region south --name later");
+    south.allowOnly();
 
     office.replace();
     office.run("head -c -1 /mnt/north.backup >cut.backup");
@@ -256,15 +291,19 @@ class TutorialIT {
 
     awaitAtTheOffice("sealift status | grep 'accept-store north'");
     follow("Get the head office's images back");
-    awaitImage(office, "web", "north");
-    awaitImage(office, "later", "south");
-    follow("If all branches are behind NAT");
-    office.run(
-        "sealift image export till:1 --region north --output till.back",
-        "cmp till.back /mnt/original.raw");
+    awaitImage(office, "web:1", "north", "web-1.raw");
+    awaitImage(office, "web", "north", "web.raw");
+    awaitAtTheOffice(PageCommands.find("guides/backup.md", "image repair", "NAME", "till"));
+    awaitImage(office, "till", "north", "original.raw");
+
+    assertThat(office.run("sealift image rollback web:2")).contains("latest is web:1");
+    Machine.await().untilAsserted(() -> awaitImage(machine(CLOSED), "web", "shop", "web-1.raw"));
+
+    // A user cannot read from a closed branch.
+    south.allowOnly(9102, 9103);
+    awaitImage(office, "later", "south", "web.raw");
     follow("Check your recovery key");
-    assertThat(machine("south.example").fail("$(cat /mnt/saved-join)"))
-        .contains("is unknown to this cluster");
+    assertThat(south.fail("$(cat /mnt/saved-join)")).contains("is unknown to this cluster");
   }
 
   /** The join also shows that the restored authority signs again. */
@@ -277,7 +316,7 @@ class TutorialIT {
     run("north.example", List.of("sealift region add south --recovery-key recovery.key"));
     south.run("$(cat /mnt/join)");
 
-    awaitImage(machine("north.example"), "later", "south");
+    awaitImage(machine("north.example"), "later", "south", "web.raw");
   }
 
   @Test
@@ -311,14 +350,14 @@ class TutorialIT {
     Machine.await().untilAsserted(() -> machine("north.example").run(command));
   }
 
-  private static void awaitImage(Machine reader, String image, String region) {
+  private static void awaitImage(Machine reader, String image, String region, String original) {
     Machine.await()
         .untilAsserted(
             () ->
                 reader.run(
                     "sealift image export %s --region %s --output back.raw --force"
                         .formatted(image, region)));
-    reader.run("cmp back.raw /mnt/web.raw");
+    reader.run("cmp back.raw /mnt/" + original);
   }
 
   private static List<PageCommands.Typed> section(String heading) throws IOException {
@@ -351,7 +390,7 @@ class TutorialIT {
           shown
               .replaceFirst("--recovery-key \\S+", "--recovery-key - <" + KEY)
               .replaceFirst("^scp (\\S+) \\S+:$", "cp $1 /mnt")
-              .replaceFirst("(?<=restore |import )(north.backup|till.raw)", "/mnt/$1");
+              .replace("restore north.backup", "restore /mnt/north.backup");
       if (command.startsWith("sealift server init")) {
         typed.add("set -o pipefail; %s | tee %s".formatted(command, KEY));
       } else if (command.startsWith("sealift region add")) {

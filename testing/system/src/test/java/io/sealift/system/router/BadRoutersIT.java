@@ -8,6 +8,7 @@ import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -17,16 +18,18 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Each bad network works, or a message names its fault. The head office has no hairpin, the shop's
- * line loses packets above 1,400 bytes, and the runner is on a guest network.
+ * line loses packets above 1,400 bytes, and the runner is on a guest network. The old site has the
+ * settings of release 0.1.0, so it uses Kafka's own port.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class BadRoutersIT {
   private static final String SHOP = "shop";
+  private static final String OLD = "old";
   private static final String RUNNER = "runner";
   private static final String GUEST_ROUTER = "router-runner";
   private static final String PUBLIC = "10.215.1.2";
@@ -48,6 +51,12 @@ class BadRoutersIT {
     routers.command("narrow", SHOP, 1400);
     routers.command("resolve", SHOP, DEAD, PUBLIC);
     routers.join(SHOP);
+    routers.command("site", OLD, 5);
+    routers.command("narrow", OLD, 1400);
+    routers.command("resolve", OLD, DEAD, PUBLIC);
+    routers.on(OLD, routers.joinLine(OLD));
+    routers.useDirectPorts(OLD);
+    routers.start(Role.agent(OLD));
     routers.command("site", RUNNER, 3);
     routers.on(RUNNER, LOGIN);
     routers.background(GUEST_ROUTER, "boxes", "python3 '%s/boxes.py'".formatted(Routers.FILES));
@@ -58,8 +67,10 @@ class BadRoutersIT {
   void repair() {
     routers.command("repair", RUNNER);
     routers.command("resolve", RUNNER, PUBLIC);
-    routers.command("repair", SHOP);
-    routers.command("narrow", SHOP, 1400);
+    for (String site : List.of(SHOP, OLD)) {
+      routers.command("repair", site);
+      routers.command("narrow", site, 1400);
+    }
   }
 
   @Test
@@ -71,7 +82,9 @@ class BadRoutersIT {
 
   @Test
   void aCopyAndTheLogCrossANarrowLineToANameWithADeadFirstAddress() {
-    routers.office("image copy web --to shop --wait");
+    routers.command("rule", SHOP, "via tcp dport { 9102, 9103 } drop");
+
+    routers.office("image copy web --to shop,old --wait");
 
     assertThat(routers.office("region logs shop"))
         .contains("region agent ready", "large packets to and from north.example arrive");
@@ -120,22 +133,22 @@ class BadRoutersIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lan", "wan"})
-  void theDoctorNamesLostPacketsInEitherDirection(String from) {
+  @CsvSource({"shop, 8080, lan", "shop, 8080, wan", "old, 9092, lan", "old, 9092, wan"})
+  void theDoctorNamesLostPacketsInEitherDirection(String site, int port, String from) {
     routers.command(
         "rule",
-        SHOP,
-        "via iifname %s meta l4proto tcp ct original proto-dst 9092 meta length gt 1100 drop"
-            .formatted(from));
+        site,
+        "via iifname %s meta l4proto tcp ct original proto-dst %d meta length gt 1100 drop"
+            .formatted(from, port));
 
-    assertThat(routers.failing(SHOP, "sealift doctor --dir site")).contains(LOST);
+    assertThat(routers.failing(site, "sealift doctor --dir site")).contains(LOST);
   }
 
   @Test
   void aWaitingCopyNamesLostPackets() {
     routers.publish("mail");
-    routers.command("rule", SHOP, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
-    routers.office("image copy mail --to shop");
+    routers.command("rule", OLD, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
+    routers.office("image copy mail --to old");
 
     // Other tests leave regions without agents, whose problems fill the short form of the status.
     Awaitility.await()
@@ -147,10 +160,16 @@ class BadRoutersIT {
   @Test
   void anAgentLogsThatALoginPageAnswersForKafka() {
     routers.on(RUNNER, routers.joinLine("guest"));
-    routers.command("rule", RUNNER, "pre iifname lan tcp dport 9092 redirect to :8000");
-    routers.launch(Role.agent(RUNNER));
+    routers.command("rule", RUNNER, "pre iifname lan tcp dport { 8080, 9092 } redirect to :8000");
 
-    routers.awaitLog(RUNNER, "region-agent", OTHER);
+    assertTheGuestLogs(OTHER);
+    routers.useDirectPorts(RUNNER);
+    assertTheGuestLogs(OTHER);
+  }
+
+  private void assertTheGuestLogs(String text) {
+    routers.launch(Role.agent(RUNNER));
+    routers.awaitLog(RUNNER, "region-agent", text);
     routers.kill(Role.agent(RUNNER));
   }
 
@@ -192,14 +211,15 @@ class BadRoutersIT {
   }
 
   /** IdleRoutersIT shows the effect, but takes minutes. Linux itself would wait for two hours. */
-  @Test
-  void anAgentKeepsItsConnectionsAlive() {
+  @ParameterizedTest
+  @CsvSource({"shop, 8080", "old, 9092"})
+  void anAgentKeepsItsConnectionsAlive(String site, int port) {
     Awaitility.await()
         .atMost(Routers.TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
         .untilAsserted(
             () ->
-                assertThat(routers.on(SHOP, "ss -Htno state established dport 9092"))
+                assertThat(routers.on(site, "ss -Htno state established dport " + port))
                     .containsPattern("keepalive,[12]\\dsec")
                     .doesNotContain("min"));
   }

@@ -65,6 +65,14 @@ final class Routers extends MachineCluster {
     start(Role.agent(machine));
   }
 
+  /** Gives a joined machine the settings of release 0.1.0, which has no tunnels. */
+  void useDirectPorts(String machine) {
+    on(
+        machine,
+        "sed -i -e /^agent.head-office/d -e '/^kafka.bootstrap-servers/s/=.*/= north.example:9092/'"
+            + " site/region-agent.properties");
+  }
+
   String joinLine(String region) {
     return find("sealift join [^\"]*", office("region add %s --json".formatted(region)))
         + " --dir site";
