@@ -32,7 +32,7 @@ public record Scrape(List<String> lines) {
   }
 
   /** Bytes of one path. */
-  double bytes(String path) {
+  public double bytes(String path) {
     return value("sealift_bytes_total", "path=\"" + path + "\"");
   }
 

@@ -22,11 +22,13 @@ public final class JoinedSites extends ProcessCluster {
 
   private final int apiPort = FreePortFinder.any();
   private final int kafkaPort = FreePortFinder.any();
+  private final String host;
   private final String recoveryKey;
 
   /** Writes the server's settings, and starts nothing. */
   public JoinedSites(Path work, String host, String certificateLifetime) throws IOException {
     super(work, work, SealiftProcess.READY);
+    this.host = host;
     this.recoveryKey =
         run(on(
                 SERVER,
@@ -34,6 +36,14 @@ public final class JoinedSites extends ProcessCluster {
                     .formatted(host, apiPort, kafkaPort, certificateLifetime)))
             .path("recoveryKey")
             .asText();
+  }
+
+  /** Repeats {@code server init} with settings such as {@code NAME=VALUE}. Restarts nothing. */
+  public void configureServer(String... settings) {
+    run(
+        "server init --host %s --dir %s --set %s"
+            .formatted(host, directory(SERVER), String.join(" --set ", settings))
+            .split(" ", -1));
   }
 
   /** Returns the words of a set-up command for a machine, with free ports for its agent. */

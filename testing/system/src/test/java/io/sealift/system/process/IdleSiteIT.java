@@ -22,6 +22,7 @@ import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +31,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -42,9 +45,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Counts the bytes at the network interface of an idle site, and then needs the site. Three agents
- * are real. The other sites only register; half of them lead to a real agent's ports, and half are
- * unreachable.
+ * Counts the bytes at the network interface of an idle site for each way to Kafka, and then needs
+ * the sites. Five agents are real. The other sites only register; some lead to a real agent's
+ * ports, and 14 are unreachable.
  */
 class IdleSiteIT {
   private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 5));
@@ -52,14 +55,18 @@ class IdleSiteIT {
   /** The last connection of the agent's start ends after five minutes. */
   private static final Duration UNTIL_REST = Duration.ofSeconds(310);
 
-  /** The rest of the 250 MB is for hourly reports and daily probes. */
-  private static final double MAX_MEGABYTES = 220;
-
   private static final String SHOP = "shop";
   private static final String HUB = "hub";
   private static final String DEAD = "dead";
+  private static final String DIRECT = "direct";
+  private static final String PROXIED = "proxied";
+
+  /** The shop uses the tunnel. Hourly reports and daily probes add up to 30 MB to each figure. */
+  private static final Map<String, Integer> MAX_MEGABYTES =
+      Map.of(DIRECT, 220, SHOP, 250, PROXIED, 400);
 
   private final SiteNetwork network = new SiteNetwork();
+  private final Proxies proxies = new Proxies(network);
   private final Worker registrations = SystemRuntime.INSTANCE.worker("simulated-sites");
   private final List<KafkaReporter> simulated = new ArrayList<>();
 
@@ -70,20 +77,21 @@ class IdleSiteIT {
     registrations.close();
     simulated.forEach(KafkaReporter::abort);
     network.close();
+    proxies.close();
   }
 
   @Test
   @Timeout(4 * 3600)
   void anIdleSiteAmongThirtyIsNearlyFreeAndACopyWakesIt() throws Exception {
     Path disk = DiskImages.write(work.resolve("disk.raw"), 1, 1);
-    SealiftProcess unused = startThreeSitesWith(disk);
+    SealiftProcess unused = startRealSitesWith(disk);
     simulateTheOtherSites(addressOfHub());
     pass(UNTIL_REST);
 
-    assertThat(megabytesAMonth("30 sites, 14 of them unreachable")).isLessThan(MAX_MEGABYTES);
+    assertNearlyFree(megabytesAMonth("30 sites, 14 of them unreachable"));
 
     sealift("image import %s --region hub --name mail".formatted(disk));
-    sealift("image copy mail --to shop --wait");
+    sealift("image copy mail --to shop,direct,proxied --wait");
     terminal().assertExportIsSame("mail", SHOP, disk);
   }
 
@@ -92,14 +100,14 @@ class IdleSiteIT {
   @Timeout(4 * 3600)
   void anIdleSiteIsNearlyFreeAndStillAnswersAtOnce() throws Exception {
     Path disk = DiskImages.write(work.resolve("disk.raw"), 1, 1);
-    SealiftProcess dead = startThreeSitesWith(disk);
+    SealiftProcess dead = startRealSitesWith(disk);
     AgentRegistered hub = addressOfHub();
 
     pass(UNTIL_REST);
-    double withThree = megabytesAMonth("3 sites");
+    Map<String, Double> withFive = megabytesAMonth("5 sites");
     simulateTheOtherSites(hub);
     pass(Duration.ofSeconds(30));
-    double withThirty = megabytesAMonth("30 sites, 14 of them unreachable");
+    Map<String, Double> withThirty = megabytesAMonth("30 sites, 14 of them unreachable");
     assertThat(agentsOf(SHOP)).isEqualTo(1);
 
     // Access keys and their withdrawals reach a site in its view. The command waits up to 3 s.
@@ -109,24 +117,32 @@ class IdleSiteIT {
     assertADeadAgentIsNoticedWhenItGetsATask(dead, disk);
     assertWithdrawalsEndALongFetch();
 
-    assertThat(List.of(withThree, withThirty)).allMatch(megabytes -> megabytes < MAX_MEGABYTES);
+    assertNearlyFree(withFive);
+    assertNearlyFree(withThirty);
     assertThat(view).isLessThan(Duration.ofSeconds(7));
     assertThat(task).isLessThan(Duration.ofSeconds(3));
   }
 
   /** Returns the agent of {@link #DEAD}. */
-  private SealiftProcess startThreeSitesWith(Path disk) throws IOException {
+  private SealiftProcess startRealSitesWith(Path disk) throws IOException {
     network.open(work);
     network.start(HUB);
+    network.addMachine(DIRECT);
+    network.join(DIRECT, SiteNetwork.URL, Map.of());
+    network.useDirectKafka(DIRECT);
+    Map<String, String> squid = proxies.startSquid();
+    proxies.addMachineBehind(Proxies.SQUID, PROXIED);
+    network.join(PROXIED, SiteNetwork.URL, squid);
+    network.start(Map.of(), Role.agent(DIRECT), Role.agent(PROXIED));
     SealiftProcess dead = network.start(DEAD);
     network.start(SHOP);
     sealift("image import %s --region hub --name web".formatted(disk));
-    sealift("image copy web --to shop,dead --wait");
+    sealift("image copy web --to shop,dead,direct,proxied --wait");
     return dead;
   }
 
   private void simulateTheOtherSites(AgentRegistered hub) throws IOException {
-    for (int number = 3; number < 30; number++) {
+    for (int number = 5; number < 30; number++) {
       simulate(hub, number);
     }
   }
@@ -202,16 +218,29 @@ class IdleSiteIT {
     Awaitility.await().forever().pollDelay(time).until(() -> true);
   }
 
-  private long bytes() throws IOException {
-    return network.bytes(SHOP, "rx") + network.bytes(SHOP, "tx");
+  private long bytes(String site) throws IOException {
+    return network.bytes(site, "rx") + network.bytes(site, "tx");
   }
 
-  private double megabytesAMonth(String when) throws IOException {
-    long before = bytes();
+  private Map<String, Double> megabytesAMonth(String when) throws IOException {
+    Map<String, Long> before = new TreeMap<>();
+    for (String site : MAX_MEGABYTES.keySet()) {
+      before.put(site, bytes(site));
+    }
     pass(WINDOW);
-    double megabytes = (bytes() - before) / 1e6 * Duration.ofDays(30).dividedBy(WINDOW);
-    System.out.printf("figure: %s: %.0f MB a month%n", when, megabytes);
-    return megabytes;
+    Map<String, Double> figures = new TreeMap<>();
+    for (Map.Entry<String, Long> site : before.entrySet()) {
+      double megabytes =
+          (bytes(site.getKey()) - site.getValue()) / 1e6 * Duration.ofDays(30).dividedBy(WINDOW);
+      System.out.printf("figure: %s: %s: %.0f MB a month%n", when, site.getKey(), megabytes);
+      figures.put(site.getKey(), megabytes);
+    }
+    return figures;
+  }
+
+  private static void assertNearlyFree(Map<String, Double> megabytes) {
+    MAX_MEGABYTES.forEach(
+        (site, limit) -> assertThat(megabytes.get(site)).as(site).isLessThan(limit));
   }
 
   private KafkaSettings kafkaOf(String region) throws IOException {
@@ -259,9 +288,7 @@ class IdleSiteIT {
             .withReadsPeers(Optional.of(true))
             .withAgentId(AgentId.of(region, 1))
             .withControlEndpoint(
-                number % 2 == 0
-                    ? real.controlEndpoint()
-                    : new Endpoint(SiteNetwork.UNREACHABLE, 9102));
+                number < 16 ? real.controlEndpoint() : new Endpoint(SiteNetwork.UNREACHABLE, 9102));
     registrations.repeat(
         Duration.ZERO,
         Duration.ofSeconds(20),

@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -57,6 +58,18 @@ final class LongLink implements AutoCloseable {
             directory, Map.of(), "ip netns exec %s %s".formatted(NETWORK, line));
     processes.push(process);
     return process;
+  }
+
+  /** Returns the words before a command that run it in the other network. */
+  String[] there() {
+    return new String[] {"ip", "netns", "exec", NETWORK};
+  }
+
+  /** Returns the bytes of all packets so far, in both directions. */
+  long bytes() throws IOException {
+    Path counters = Path.of("/sys/class/net/far" + OWN, "statistics");
+    return Long.parseLong(Files.readString(counters.resolve("rx_bytes")).strip())
+        + Long.parseLong(Files.readString(counters.resolve("tx_bytes")).strip());
   }
 
   /** Lets processes in the other network use a port of this machine's loopback address. */

@@ -1,13 +1,19 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.app.broker.FreePortFinder;
+import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
 import io.sealift.system.harness.SeparateRoles;
 import io.sealift.system.installation.Debian;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +30,9 @@ class LongLinkIT {
   /** A round trip takes 150 ms, and one packet in a thousand is lost in each direction. */
   private static final String WIRE =
       System.getProperty("sealift.wire", "-d 75 -l 0.1 -b 18750000 -c 20000000");
+
+  /** 50 Mbit/s, and a round trip of 50 ms. */
+  private static final String BRANCH_WIRE = "-d 25 -b 6250000 -c 20000000";
 
   /** The oldest algorithm is on every system, so the result does not depend on the settings. */
   private static final String CONGESTION = System.getProperty("sealift.congestion", "reno");
@@ -65,7 +74,7 @@ class LongLinkIT {
   void aRebuiltDebianDiskSendsATenthAtMost() throws IOException {
     Path disks = Debian.versions();
     try (SeparateRoles cluster = new SeparateRoles(work, work, AGENTS);
-        LongLink link = new LongLink(work, "-d 25 -b 6250000 -c 20000000", CONGESTION)) {
+        LongLink link = new LongLink(work, BRANCH_WIRE, CONGESTION)) {
       Terminal terminal = startRoles(cluster, link);
       terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/older.raw");
       terminal.here("image", "copy", "far", "--to", "b", "--wait");
@@ -83,6 +92,68 @@ class LongLinkIT {
         terminal.here("image", "delete", "far:2", "--region", "b");
       }
     }
+  }
+
+  @Test
+  void aCopyThroughTheOnePortCostsLittleMoreThanADirectOne() throws Exception {
+    requirePrograms("nft");
+    try (LongLink link = new LongLink(work, BRANCH_WIRE, CONGESTION);
+        JoinedSites sites = new JoinedSites(work, LongLink.HERE, "365d")) {
+      // Tunnels lead only to ports that the settings name.
+      sites.configureServer(
+          "agent.control-port=" + FreePortFinder.any(), "agent.block-port=" + FreePortFinder.any());
+      sites.start(Role.headOffice());
+      sites.join("shop");
+      sites.launch(Role.agent("shop"), link.there()).awaitLine(SealiftProcess.READY);
+      sites.run(
+          "image",
+          "import",
+          "-r",
+          "north",
+          "-n",
+          "far",
+          DiskImages.write(work.resolve("disk.raw"), 192, 5).toString());
+      int api = sites.login().endpoint().getPort();
+
+      // The quota is enough for Kafka, but it would stop a copy that took the tunnel.
+      filter(link, "tcp sport %d quota over 20 mbytes drop".formatted(api));
+      Cost direct = fastestCopy("direct", sites, link);
+      filter(link, "tcp sport != %d drop".formatted(api));
+      Cost tunnel = fastestCopy("tunnel", sites, link);
+
+      double time = tunnel.seconds() / direct.seconds();
+      double bytes = (double) tunnel.bytes() / direct.bytes();
+      System.out.printf(
+          "figure: the tunnel takes %.3f of the time, %.3f of the bytes%n", time, bytes);
+      assertThat(time).isLessThan(1.1);
+      assertThat(bytes).isLessThan(1.03);
+    }
+  }
+
+  private record Cost(double seconds, long bytes) {}
+
+  private static void filter(LongLink link, String rule) {
+    SealiftProcess nft =
+        link.startThere(
+            "nft 'flush ruleset; table inet firewall { chain input { type filter hook input priority 0; iif eth0 %s; }; }'"
+                .formatted(rule));
+    assertThat(nft.awaitExit()).as(nft.err()).isZero();
+  }
+
+  /** The first round also warms up the processes, and finds the route. */
+  private static Cost fastestCopy(String route, JoinedSites sites, LongLink link)
+      throws IOException {
+    List<Cost> costs = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
+      long before = link.bytes();
+      long begin = System.nanoTime();
+      sites.run("image", "copy", "far", "--to", "shop", "--wait", "--timeout", "3m");
+      Cost cost = new Cost((System.nanoTime() - begin) / 1e9, link.bytes() - before);
+      System.out.printf("figure: %s: %.1f s, %.1f MB%n", route, cost.seconds(), cost.bytes() / 1e6);
+      costs.add(cost);
+      sites.run("image", "delete", "far:1", "--region", "shop");
+    }
+    return Collections.min(costs, Comparator.comparing(Cost::seconds));
   }
 
   private Terminal startRoles(SeparateRoles cluster, LongLink link) {
