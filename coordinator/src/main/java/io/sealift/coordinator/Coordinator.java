@@ -47,6 +47,7 @@ import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.tunnel.ClusterTunnels;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AgentRegistrationListener;
@@ -215,13 +216,9 @@ public final class Coordinator implements AutoCloseable {
     views.start(policy.catalog(), sealer, agents);
     opened(backups).start(views.forBackups(agents));
     opened(PeriodicCommands.start(view, sender, lastUses, agents.hosts(), runtime));
-    startApi(
-        sender,
-        archive,
-        nonceLog,
-        tickets,
-        new CoordinatorHealth(health, failure, shortage),
-        shortage);
+    var state = new CoordinatorHealth(health, failure, shortage);
+    var commands = new SpaceCheckingCommandSender(state.watching(sender), shortage, runtime);
+    startApi(commands, archive, nonceLog, tickets, state, views);
     logStart(engine);
   }
 
@@ -327,12 +324,12 @@ public final class Coordinator implements AutoCloseable {
       NonceLog nonceLog,
       TicketSigner tickets,
       CoordinatorHealth health,
-      Supplier<Optional<String>> shortage)
+      KafkaSiteMessenger sites)
       throws IOException, InterruptedException {
     ApiServices services =
         new ApiServices(
             coordinatorId,
-            new SpaceCheckingCommandSender(health.watching(sender), shortage, runtime),
+            sender,
             view,
             archive,
             agents,
@@ -357,7 +354,8 @@ public final class Coordinator implements AutoCloseable {
             certificates,
             backups,
             ids,
-            runtime);
+            runtime,
+            new ClusterTunnels(settings.localTargets(), sites::send));
     // Start this before the API, so that no response blames a site for this coordinator's downtime.
     Instant now = runtime.instant();
     view.visit(state -> agents.contacts().start(state, backups::isLocal, health::isKafkaDown, now));

@@ -6,6 +6,7 @@ import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.rules.TransferModeSetting;
+import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.operations.audit.AuditSettings;
@@ -69,7 +70,8 @@ public record CoordinatorSettings(
     Optional<RegionId> kmsRegion,
     Optional<CertificateFiles> certificate,
     Optional<CertificateAuthoritySettings> authority,
-    AuditSettings audit) {
+    AuditSettings audit,
+    LocalTargets localTargets) {
 
   private static final ConfigKey<String> ID =
       ConfigKey.optional(
@@ -327,6 +329,11 @@ public record CoordinatorSettings(
   }
 
   public static CoordinatorSettings of(ConfigValues values) {
+    return of(values, LocalTargets.NONE);
+  }
+
+  /** Returns the settings of a coordinator whose tunnels lead to other services of its machine. */
+  public static CoordinatorSettings of(ConfigValues values, LocalTargets localTargets) {
     return new CoordinatorSettings(
         values.find(ID),
         Set.copyOf(values.get(REGIONS)),
@@ -347,6 +354,7 @@ public record CoordinatorSettings(
         values.find(KMS_REGION),
         TLS.read(values),
         CertificateAuthoritySettings.of(values),
-        AuditSettings.of(values));
+        AuditSettings.of(values),
+        localTargets);
   }
 }

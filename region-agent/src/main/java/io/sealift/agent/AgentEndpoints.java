@@ -73,7 +73,11 @@ final class AgentEndpoints {
       return false;
     }
     try {
-      ownHost = KafkaReachability.ownAddress(settings.kafka().bootstrapServers());
+      ownHost = KafkaReachability.ownAddress(settings.kafka());
+      if (settings.kafka().tunnel().isPresent() && Loopback.isLoopback(ownHost)) {
+        // The proxy runs on this machine. Its address would hide the agent from the site's hosts.
+        ownHost = machine.stream().findFirst().orElse(ownHost);
+      }
     } catch (IOException | IllegalArgumentException e) {
       // Log only at debug level, because the agent's status already shows that Kafka is
       // unreachable.
@@ -135,5 +139,10 @@ final class AgentEndpoints {
    */
   Endpoint own() {
     return Endpoint.of(ownHost, controlPort);
+  }
+
+  /** Returns the address at which the block port or the control port is bound. */
+  Endpoint listener(boolean isBlockPort) {
+    return Endpoint.of(settings.bindHost(), isBlockPort ? blockPort : controlPort);
   }
 }

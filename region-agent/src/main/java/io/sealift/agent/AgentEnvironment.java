@@ -40,7 +40,7 @@ public record AgentEnvironment(
         new ShareGroup(settings.kafka(), settings.region()),
         VaultKey.of(settings.keys().vault(), telemetry.registry()),
         new AgentHealthChecks(settings),
-        AgentNetwork.SYSTEM,
+        AgentNetwork.system(settings.headOffice()),
         AgentHardware.SYSTEM);
   }
 

@@ -3,15 +3,22 @@ package io.sealift.agent;
 import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.link.PortProbe;
 import io.sealift.agent.server.AgentHttpServer;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.MachineAddresses;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.PinnedTlsClientCache;
 import io.sealift.net.http.PullConnection;
+import io.sealift.net.tunnel.DialBack;
+import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.LinkProbeResult;
+import io.sealift.protocol.view.ViewMessage;
 import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,23 +30,34 @@ import java.util.function.Supplier;
  * @param control calls control ports, and shows the given certificate there
  * @param probes tests the ports of another agent, as {@link PortProbe#of} does
  * @param addresses lists this machine's addresses
+ * @param routes tells how to reach another agent
+ * @param dialBack answers a coordinator's call, as {@link DialBack#answer} does
  */
 public record AgentNetwork(
     Supplier<Vertx> servers,
     PullConnection.Connector blocks,
     Function<TlsCertificate, SourceControlPortClient.Transport> control,
     BiFunction<AgentRegistered, Boolean, LinkProbeResult> probes,
-    Supplier<List<String>> addresses) {
-  public static final AgentNetwork SYSTEM =
-      new AgentNetwork(
-          AgentHttpServer::newVertx,
-          BlockConnection::open,
-          AgentNetwork::overTls,
-          PortProbe::of,
-          MachineAddresses::list);
+    Supplier<List<String>> addresses,
+    Function<AgentRegistered, AgentDialers> routes,
+    BiConsumer<ViewMessage.TunnelWanted, Endpoint> dialBack) {
+  /** Returns real sockets, which fall back to the head office's tunnels. */
+  public static AgentNetwork system(Optional<TunnelClient> headOffice) {
+    Function<AgentRegistered, AgentDialers> routes =
+        headOffice.isPresent() ? headOffice.get()::dialersOf : AgentDialers::of;
+    return new AgentNetwork(
+        AgentHttpServer::newVertx,
+        BlockConnection::open,
+        own -> overTls(routes, own),
+        new PortProbe(routes)::of,
+        MachineAddresses::list,
+        routes,
+        headOffice.isPresent() ? new DialBack(headOffice.get())::answer : (call, listener) -> {});
+  }
 
-  private static SourceControlPortClient.Transport overTls(TlsCertificate own) {
-    var clients = new PinnedTlsClientCache(own.keyManagers().getKeyManagers());
+  private static SourceControlPortClient.Transport overTls(
+      Function<AgentRegistered, AgentDialers> routes, TlsCertificate own) {
+    var clients = new PinnedTlsClientCache(routes, own.keyManagers().getKeyManagers());
     return (to, body, maxBytes) ->
         clients
             .request(to.agent(), to.call().method(), to.call().path(), to.headers(), to.timeout())

@@ -61,6 +61,8 @@ import io.sealift.protocol.message.ReportMessage.DamageSuspected;
 import io.sealift.protocol.message.ReportMessage.StoreInventory;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.TunnelAccess;
+import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.ticket.TicketVerifier;
@@ -148,7 +150,11 @@ final class AgentServices implements AutoCloseable {
     this.certificate = ClientCertificates.create(settings.agentId(), runtime);
     this.blockClient =
         new BlockClient(
-            network.blocks(), signer, BlockConnection.Timeouts.DEFAULT, telemetry.registry());
+            network.blocks(),
+            signer,
+            BlockConnection.Timeouts.DEFAULT,
+            telemetry.registry(),
+            network.routes());
 
     this.suspicions =
         (id, segment) ->
@@ -338,7 +344,16 @@ final class AgentServices implements AutoCloseable {
         Optional.empty(),
         endpoints.ports().others(),
         Optional.of(true),
-        Optional.of(true));
+        Optional.of(true),
+        settings.headOffice().map(any -> new TunnelAccess(settings.atHeadOffice())));
+  }
+
+  /** Dials back if a coordinator calls this run of the agent. Ignores other messages. */
+  void dialBack(ViewMessage message) {
+    if (message instanceof ViewMessage.TunnelWanted call
+        && call.certificateSha256().equals(certificate.sha256())) {
+      network.dialBack().accept(call, endpoints.listener(call.blockPort()));
+    }
   }
 
   /** Returns why the store does not work, or empty if it is healthy. Never blocks. */

@@ -244,7 +244,7 @@ final class ClusterSession {
   private void heard(ViewMessage message) {
     backups.onMessage(message);
     probes.onMessage(message);
-    observer.accept(message);
+    observer.andThen(services::dialBack).accept(message);
     if (message instanceof ViewMessage.ClaimAnswered answer) {
       membership.heard(answer);
     } else if (message instanceof ViewMessage.RollCall) {

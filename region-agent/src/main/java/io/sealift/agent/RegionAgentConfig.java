@@ -6,6 +6,7 @@ import io.sealift.agent.store.s3.BucketConfig;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.runtime.config.ByteSize;
 import io.sealift.runtime.config.ConfigCheck;
@@ -17,6 +18,7 @@ import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.config.ExposedPortCheck;
 import io.sealift.runtime.telemetry.LogFormat;
 import io.sealift.security.tls.CertificateSettings;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -151,7 +153,12 @@ public final class RegionAgentConfig {
 
   /** All settings, for the reference page. */
   public static final List<ConfigKey<?>> KEYS =
-      Stream.of(OWN_KEYS, BucketConfig.KEYS, KeyRingConfig.KEYS, AuditSettings.KEYS)
+      Stream.of(
+              OWN_KEYS,
+              HeadOfficeConfig.KEYS,
+              BucketConfig.KEYS,
+              KeyRingConfig.KEYS,
+              AuditSettings.KEYS)
           .flatMap(List::stream)
           .toList();
 
@@ -167,6 +174,7 @@ public final class RegionAgentConfig {
           new ExposedPortCheck(MANAGEMENT_BIND, MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
           BucketConfig.notIn(STORE),
           BucketConfig::problems,
+          HeadOfficeConfig::problems,
           KeyRingConfig::problems,
           KafkaSettings.exposure(BOOTSTRAP));
 
@@ -195,12 +203,20 @@ public final class RegionAgentConfig {
   }
 
   public static RegionAgentSettings of(ConfigValues values) {
+    return of(values, Optional.empty());
+  }
+
+  /** Returns the settings of an agent that may run beside a coordinator, whose API has this URL. */
+  public static RegionAgentSettings of(ConfigValues values, Optional<URI> localCoordinator) {
+    Optional<TunnelClient> headOffice = HeadOfficeConfig.client(values, localCoordinator);
+    boolean forwards = HeadOfficeConfig.forwards(values, values.get(BOOTSTRAP));
     RegionAgentSettings.Limits defaults = RegionAgentSettings.Limits.DEFAULT;
     int slots = values.get(SLOTS) == 0 ? defaults.slots() : values.get(SLOTS);
     return new RegionAgentSettings(
         values.get(ID),
         values.get(REGION),
-        new KafkaSettings(values.get(BOOTSTRAP), values.passThrough()),
+        new KafkaSettings(
+            values.get(BOOTSTRAP), values.passThrough(), headOffice.filter(any -> forwards)),
         values.get(STORE),
         BucketConfig.of(values),
         KeyRingConfig.of(values.get(KEY_RING), values),
@@ -215,6 +231,8 @@ public final class RegionAgentConfig {
         defaults.withSlots(slots).withStoreReserve(values.get(STORE_RESERVE).bytes()),
         new RegionAgentSettings.Management(
             values.get(MANAGEMENT_BIND), MANAGEMENT_TLS.read(values)),
-        AuditSettings.of(values));
+        AuditSettings.of(values),
+        headOffice,
+        localCoordinator.isPresent());
   }
 }

@@ -12,6 +12,7 @@ import io.sealift.agent.store.s3.BucketStoreLocation;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.security.tls.CertificateFiles;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -30,6 +31,8 @@ import java.util.Optional;
  *     for the present address of the machine
  * @param management where metrics and health are served
  * @param audit where the audit log is written
+ * @param headOffice opens tunnels through the head office's port, if the agent knows it
+ * @param atHeadOffice whether the coordinator runs on this machine
  */
 @RecordBuilder
 public record RegionAgentSettings(
@@ -44,7 +47,9 @@ public record RegionAgentSettings(
     Ports ports,
     Limits limits,
     Management management,
-    AuditSettings audit)
+    AuditSettings audit,
+    Optional<TunnelClient> headOffice,
+    boolean atHeadOffice)
     implements RegionAgentSettingsBuilder.With {
 
   public RegionAgentSettings withoutStopGrace() {

@@ -45,7 +45,9 @@ class KeyRingMonitorTest {
             RegionAgentSettings.Ports.ANY,
             RegionAgentSettings.Limits.DEFAULT,
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
-            AuditSettings.IN_LOG);
+            AuditSettings.IN_LOG,
+            Optional.empty(),
+            false);
     KeyDirectiveTracker known = new KeyDirectiveTracker(NORTH);
     RegionKeyRing ring =
         new RegionKeyRing(

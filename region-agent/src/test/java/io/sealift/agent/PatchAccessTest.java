@@ -24,6 +24,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -67,7 +68,8 @@ class PatchAccessTest extends WithTwoVersions {
                 BlockConnection::open,
                 signer,
                 BlockConnection.Timeouts.DEFAULT,
-                new SimpleMeterRegistry());
+                new SimpleMeterRegistry(),
+                AgentDialers::of);
         SegmentResponseBody body =
             client.pull(cluster.north.registration(), pull, StopSignal.NONE)) {
       ByteBuffer head = ByteBuffer.allocate(HEAD);

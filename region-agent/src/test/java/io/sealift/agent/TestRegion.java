@@ -92,7 +92,9 @@ final class TestRegion implements AutoCloseable {
             RegionAgentSettings.Ports.ANY,
             RegionAgentSettings.Limits.DEFAULT,
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
-            AuditSettings.IN_LOG);
+            AuditSettings.IN_LOG,
+            Optional.empty(),
+            false);
     OpenedStore store =
         OpenedStore.at(
             new RandomIdSource(), settings.storeLocation(new SimpleMeterRegistry()), settings);

@@ -8,6 +8,8 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.app.layout.Role;
 import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.net.tunnel.KafkaForwarder;
+import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.io.IOException;
@@ -30,6 +32,15 @@ public final class RegionAgentCommand extends ForegroundServiceCommand {
   @Override
   RunningRole start(ConfigValues values) throws InterruptedException, CommandFailure {
     RegionAgentSettings settings = RegionAgentConfig.of(values);
+    // The forwarder lives as long as the process, because an agent that cannot start reports why.
+    var unused =
+        settings
+            .kafka()
+            .tunnel()
+            .map(
+                tunnel ->
+                    new KafkaForwarder(
+                        tunnel, Endpoint.parse(settings.kafka().bootstrapServers()).port()));
     try {
       RegionAgent agent =
           RegionAgent.startAllowingOffline(

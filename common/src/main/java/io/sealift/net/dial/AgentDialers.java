@@ -1,11 +1,14 @@
 package io.sealift.net.dial;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Creates dialers for the control port and the block port of an agent, which may have several
@@ -13,17 +16,31 @@ import java.util.Optional;
  * port has authenticated the agent.
  *
  * @param first the control port at the agent's first address
+ * @param tunnels the tunnel to each port, which is used if no address works. It is not saved with
+ *     the addresses
  */
-public record AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
+public record AgentDialers(
+    Endpoint first,
+    Optional<OtherAddresses> others,
+    @JsonIgnore Optional<Function<PortKind, Tunnel>> tunnels) {
+  @JsonCreator
+  public AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
+    this(first, others, Optional.empty());
+  }
+
   public static AgentDialers of(AgentMessage.AgentRegistered agent) {
     return new AgentDialers(agent.controlEndpoint(), agent.others());
+  }
+
+  public AgentDialers orThrough(Function<PortKind, Tunnel> fallback) {
+    return new AgentDialers(first, others, Optional.of(fallback));
   }
 
   public Dialer control() {
     List<Endpoint> all = new ArrayList<>(List.of(first));
     int port = others.flatMap(OtherAddresses::controlPort).orElse(first.port());
     others.ifPresent(more -> more.hosts().forEach(host -> all.add(new Endpoint(host, port))));
-    return Dialer.of(all);
+    return orTunnel(Dialer.of(all), PortKind.CONTROL);
   }
 
   /**
@@ -33,9 +50,18 @@ public record AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
    * @param announced the block port number that the agent announced for its first address
    */
   public Dialer block(DialRoute proved, int announced) {
-    if (proved.endpoint().equals(first)) {
-      return proved.toPort(announced);
+    if (proved.tunnel().isPresent()) {
+      return Dialer.through(
+          new Endpoint(first.host(), announced), tunnels.orElseThrow().apply(PortKind.BLOCK));
     }
-    return proved.toPort(others.flatMap(OtherAddresses::blockPort).orElse(announced));
+    int port =
+        proved.endpoint().equals(first)
+            ? announced
+            : others.flatMap(OtherAddresses::blockPort).orElse(announced);
+    return orTunnel(proved.toPort(port), PortKind.BLOCK);
+  }
+
+  private Dialer orTunnel(Dialer direct, PortKind port) {
+    return tunnels.map(to -> direct.orThrough(to.apply(port))).orElse(direct);
   }
 }

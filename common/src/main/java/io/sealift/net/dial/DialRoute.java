@@ -8,20 +8,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One route to a server: directly, or through a proxy.
+ * One route to a server: directly, through a proxy, or through a tunnel.
  *
  * @param address the IP address to connect to, which is the proxy's if there is one. Without it,
  *     all addresses of the name are tried
  */
 public record DialRoute(
-    Endpoint endpoint, Optional<HttpProxy> proxy, Optional<InetAddress> address) {
+    Endpoint endpoint,
+    Optional<HttpProxy> proxy,
+    Optional<InetAddress> address,
+    Optional<Tunnel> tunnel) {
   static DialRoute of(Endpoint endpoint, Optional<HttpProxy> proxy) {
-    return new DialRoute(endpoint, proxy, Optional.empty());
+    return new DialRoute(endpoint, proxy, Optional.empty(), Optional.empty());
+  }
+
+  static DialRoute of(Endpoint endpoint, Tunnel tunnel) {
+    return new DialRoute(endpoint, Optional.empty(), Optional.empty(), Optional.of(tunnel));
+  }
+
+  /** Whether the route has neither a proxy nor a tunnel. */
+  public boolean isDirect() {
+    return proxy.isEmpty() && tunnel.isEmpty();
   }
 
   /** Returns a dialer for another port, restricted to this route's IP address and proxy. */
   public Dialer toPort(int port) {
-    return new Dialer(List.of(new DialRoute(new Endpoint(endpoint.host(), port), proxy, address)));
+    return new Dialer(
+        List.of(
+            new DialRoute(new Endpoint(endpoint.host(), port), proxy, address, Optional.empty())));
   }
 
   Endpoint firstHop() {
@@ -29,7 +43,7 @@ public record DialRoute(
   }
 
   public DialRoute withoutAddress() {
-    return of(endpoint, proxy);
+    return new DialRoute(endpoint, proxy, Optional.empty(), tunnel);
   }
 
   /**
@@ -43,6 +57,8 @@ public record DialRoute(
         .filter(other -> other.getClass() != addresses[0].getClass())
         .findFirst()
         .ifPresent(other -> Collections.swap(order, 1, order.indexOf(other)));
-    return order.stream().map(each -> new DialRoute(endpoint, proxy, Optional.of(each))).toList();
+    return order.stream()
+        .map(each -> new DialRoute(endpoint, proxy, Optional.of(each), tunnel))
+        .toList();
   }
 }

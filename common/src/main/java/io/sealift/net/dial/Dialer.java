@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,10 +34,31 @@ public record Dialer(List<DialRoute> ways) {
    * The last route that worked for each server. It is tried first, so a process waits only once for
    * a dead address.
    */
-  private static final Map<Dialer, DialRoute> WINNERS = new ConcurrentHashMap<>();
+  private static final Map<Dialer, Winner> WINNERS = new ConcurrentHashMap<>();
+
+  /** After this time, direct routes are tried before a tunnel again, because they are cheaper. */
+  private static final Duration TUNNEL_REMEMBERED = Duration.ofMinutes(5);
+
+  private record Winner(DialRoute way, long sinceNanos) {
+    boolean isCurrent() {
+      return way.tunnel().isEmpty() || System.nanoTime() - sinceNanos < TUNNEL_REMEMBERED.toNanos();
+    }
+  }
 
   public Dialer {
-    ways = ways.stream().distinct().toList();
+    ways =
+        ways.stream()
+            .distinct()
+            .sorted(Comparator.comparing(way -> way.tunnel().isPresent()))
+            .toList();
+  }
+
+  /**
+   * Returns a dialer that uses only the tunnel. The endpoint names the server for TLS and in
+   * messages.
+   */
+  public static Dialer through(Endpoint server, Tunnel tunnel) {
+    return new Dialer(List.of(DialRoute.of(server, tunnel)));
   }
 
   /** Returns a dialer that tries all IP addresses of the server's host name, without a proxy. */
@@ -83,6 +105,12 @@ public record Dialer(List<DialRoute> ways) {
     return new Dialer(all);
   }
 
+  /** Returns a dialer that falls back to the tunnel, after all other routes. */
+  public Dialer orThrough(Tunnel tunnel) {
+    return new Dialer(
+        Stream.concat(ways.stream(), Stream.of(DialRoute.of(endpoint(), tunnel))).toList());
+  }
+
   /**
    * Returns a dialer that also tries the loopback address, in case the server runs on this machine.
    * Its public address may not work from here, because many routers lack hairpin NAT.
@@ -104,10 +132,10 @@ public record Dialer(List<DialRoute> ways) {
 
   /**
    * Returns the route on which this process last connected to this server, or empty if it never
-   * has.
+   * has. A tunnel is forgotten after five minutes.
    */
   public Optional<DialRoute> lastRoute() {
-    return Optional.ofNullable(WINNERS.get(this));
+    return Optional.ofNullable(WINNERS.get(this)).filter(Winner::isCurrent).map(Winner::way);
   }
 
   /**
@@ -180,7 +208,9 @@ public record Dialer(List<DialRoute> ways) {
     if (WINNERS.size() >= MAX_REMEMBERED) {
       WINNERS.clear();
     }
-    WINNERS.put(this, winner.way());
+    if (!lastRoute().equals(Optional.of(winner.way()))) {
+      WINNERS.put(this, new Winner(winner.way(), System.nanoTime()));
+    }
     return winner;
   }
 

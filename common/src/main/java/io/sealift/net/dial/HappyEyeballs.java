@@ -38,6 +38,9 @@ final class HappyEyeballs {
    */
   private static final int LEAST_TUNNEL_MILLIS = 5_000;
 
+  /** The further head start of all other routes over a tunnel. It lets TCP repeat a lost packet. */
+  private static final Duration BEFORE_TUNNEL = Duration.ofMillis(750);
+
   private static final int POLL_MILLIS = 50;
   private static final int MAX_ADDRESSES = 16;
 
@@ -76,7 +79,7 @@ final class HappyEyeballs {
     try {
       while (winner.isEmpty()) {
         wanted.check();
-        if (!waiting.isEmpty() && System.nanoTime() - nextStartNanos >= 0) {
+        if (!waiting.isEmpty() && isDue(waiting.get(0))) {
           start(waiting.remove(0));
         } else if (waiting.isEmpty() && running == 0) {
           throw failure();
@@ -94,6 +97,16 @@ final class HappyEyeballs {
     }
   }
 
+  private boolean isDue(DialRoute next) {
+    long late = System.nanoTime() - nextStartNanos;
+    if (next.tunnel().isEmpty() || running == 0) {
+      return late >= 0;
+    }
+    // A route that worked before must fail first. Otherwise congestion would move copies into the
+    // tunnel.
+    return last.isEmpty() && late >= BEFORE_TUNNEL.toNanos();
+  }
+
   private void enqueue(List<DialRoute> ways, Optional<DialRoute> first) {
     waiting.addAll(
         0,
@@ -105,13 +118,13 @@ final class HappyEyeballs {
 
   private void start(DialRoute way) throws IOException {
     Runnable work = () -> lookUp(way);
-    if (way.address().isPresent()) {
+    if (way.address().isPresent() || way.tunnel().isPresent()) {
       SocketChannel channel = SocketChannel.open();
       losers.add(channel);
       work = () -> attempt(way, channel);
     }
     running++;
-    startNextAfter(HEAD_START);
+    startNextAfter(way.tunnel().isPresent() ? HANDSHAKE_HEAD_START : HEAD_START);
     Thread thread = new Thread(work, "dial");
     thread.setDaemon(true);
     // Unchecked exceptions also fail the attempt. For example, an IPv6 address causes one on a
@@ -138,14 +151,8 @@ final class HappyEyeballs {
     try {
       Socket socket = channel.socket();
       socket.setTcpNoDelay(true);
-      long begin = System.nanoTime();
-      socket.connect(
-          new InetSocketAddress(way.address().orElseThrow(), way.firstHop().port()), reachMillis);
-      if (way.proxy().isPresent()) {
-        socket.setSoTimeout(Math.max(reachMillis, LEAST_TUNNEL_MILLIS));
-        way.proxy().get().tunnel(socket, way.endpoint());
-      }
-      long roundTrip = System.nanoTime() - begin;
+      long roundTrip =
+          way.tunnel().isPresent() ? way.tunnel().get().connect(channel) : connect(way, socket);
       isAccepted = true;
       reports.add(() -> startNextAfter(HANDSHAKE_HEAD_START));
       DialedConnection dialed = new DialedConnection(way, channel, handshake.on(socket), roundTrip);
@@ -153,6 +160,18 @@ final class HappyEyeballs {
     } catch (IOException e) {
       failed(way, e, isAccepted);
     }
+  }
+
+  /** Returns the time that connecting took, in nanoseconds. */
+  private long connect(DialRoute way, Socket socket) throws IOException {
+    long begin = System.nanoTime();
+    socket.connect(
+        new InetSocketAddress(way.address().orElseThrow(), way.firstHop().port()), reachMillis);
+    if (way.proxy().isPresent()) {
+      socket.setSoTimeout(Math.max(reachMillis, LEAST_TUNNEL_MILLIS));
+      way.proxy().get().tunnel(socket, way.endpoint());
+    }
+    return System.nanoTime() - begin;
   }
 
   /**
@@ -181,20 +200,18 @@ final class HappyEyeballs {
   }
 
   /**
-   * Chooses the error to report when all routes have failed: that of the proxy route to the
-   * server's first endpoint. If there is no such route, or the last successful connection was
-   * direct, it is the error of the first route.
+   * Chooses the error to report when all routes have failed: that of the tunnel, or else of the
+   * proxy route to the server's first endpoint. If there is no such route, or the last successful
+   * connection was direct, it is the error of the first route.
    */
   private IOException failure() {
-    boolean wasDirect = last.filter(way -> way.proxy().isEmpty()).isPresent();
+    boolean wasDirect = last.filter(DialRoute::isDirect).isPresent();
     DialRoute blamed =
         dialer.ways().stream()
             .filter(
-                way ->
-                    !wasDirect
-                        && way.proxy().isPresent()
-                        && way.endpoint().equals(dialer.endpoint()))
-            .findFirst()
+                way -> !wasDirect && !way.isDirect() && way.endpoint().equals(dialer.endpoint()))
+            .filter(way -> failures.containsKey(way.withoutAddress()))
+            .reduce((earlier, later) -> later)
             .orElse(dialer.ways().get(0));
     return Objects.requireNonNull(failures.get(blamed.withoutAddress()));
   }

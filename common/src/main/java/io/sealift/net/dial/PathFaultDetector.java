@@ -26,12 +26,16 @@ public final class PathFaultDetector {
   /**
    * Probes the network path to the server, and returns the fault if it finds one. Uses the last
    * working route, or else the first route, and may take 15 seconds. Returns empty for a loopback
-   * address or a route through a proxy.
+   * address or a route through a proxy or a tunnel.
    */
   public static Optional<NetworkPathFault> of(
       Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
-    DialRoute way = server.lastRoute().orElse(server.ways().get(0));
-    if (way.proxy().isPresent()
+    DialRoute way =
+        server
+            .lastRoute()
+            .or(() -> server.ways().stream().filter(each -> each.tunnel().isPresent()).findAny())
+            .orElse(server.ways().get(0));
+    if (!way.isDirect()
         || Loopback.isLoopback(way.endpoint().host())
         || Thread.currentThread().isInterrupted()) {
       return Optional.empty();

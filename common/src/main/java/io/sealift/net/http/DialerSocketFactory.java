@@ -9,10 +9,13 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
+import okhttp3.Dispatcher;
 import okhttp3.Dns;
 import okhttp3.OkHttpClient;
 
@@ -58,9 +61,9 @@ final class DialerSocketFactory extends SocketFactory {
     }
   }
 
-  private final Blocking<DialedConnection> dial;
+  private final Blocking<Socket> dial;
 
-  private DialerSocketFactory(Blocking<DialedConnection> dial) {
+  private DialerSocketFactory(Blocking<Socket> dial) {
     this.dial = dial;
   }
 
@@ -73,12 +76,36 @@ final class DialerSocketFactory extends SocketFactory {
         .newBuilder()
         .dns(new PoolPartition(target.poolKey()))
         .proxy(target.forwarder().isPresent() ? FORWARDER : Proxy.NO_PROXY)
-        .socketFactory(new DialerSocketFactory(dial));
+        .socketFactory(new DialerSocketFactory(() -> new OkHttpSocketAdapter(dial.run())));
+  }
+
+  /**
+   * Returns a builder for a client that makes one asynchronous call on this socket. Its thread does
+   * not keep the process alive.
+   */
+  static OkHttpClient.Builder clientOn(OkHttpSocketAdapter socket) {
+    var threads =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            work -> {
+              Thread thread = new Thread(work, "web-socket");
+              thread.setDaemon(true);
+              return thread;
+            });
+    return SHARED
+        .newBuilder()
+        .dns(new PoolPartition(socket))
+        .dispatcher(new Dispatcher(threads))
+        .socketFactory(new DialerSocketFactory(() -> socket));
   }
 
   @Override
   public Socket createSocket() throws IOException {
-    return new OkHttpSocketAdapter(dial.run());
+    return dial.run();
   }
 
   @Override

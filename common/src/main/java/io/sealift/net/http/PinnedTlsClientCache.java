@@ -9,6 +9,7 @@ import io.sealift.security.tls.LeafCertificateChecker;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -21,6 +22,7 @@ public final class PinnedTlsClientCache {
 
   private static final int MAX_CLIENTS = 64;
 
+  private final Function<AgentRegistered, AgentDialers> routes;
   private final KeyManager[] own;
   private final Cache<String, SSLSocketFactory> clients =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CLIENTS).build();
@@ -28,9 +30,11 @@ public final class PinnedTlsClientCache {
   /**
    * Creates an empty cache.
    *
+   * @param routes tells how to reach an agent
    * @param own supplies this process's TLS client certificate; omit it to connect without one
    */
-  public PinnedTlsClientCache(KeyManager... own) {
+  public PinnedTlsClientCache(Function<AgentRegistered, AgentDialers> routes, KeyManager... own) {
+    this.routes = routes;
     this.own = own.clone();
   }
 
@@ -49,7 +53,7 @@ public final class PinnedTlsClientCache {
         method,
         URI.create("https://" + agent.controlEndpoint() + path),
         ReleaseHeader.addedTo(headers),
-        new HttpTarget(AgentDialers.of(agent).control(), trust),
+        new HttpTarget(routes.apply(agent).control(), trust),
         timeout);
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.net.kafka;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
+import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.message.Endpoint;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +23,26 @@ public final class KafkaPathProbe {
    * @throws KafkaException if the certificates cannot be read
    */
   public static Optional<NetworkPathFault> fault(KafkaSettings kafka) {
+    if (kafka.tunnel().isEmpty()) {
+      return directFault(kafka);
+    }
+    // The local port is closed while the agent is stopped. Only another program there is a fault.
+    return kafka
+        .tunnel()
+        .get()
+        .fault(TunnelTarget.KAFKA)
+        .or(
+            () ->
+                directFault(kafka)
+                    .filter(NetworkPathFault::isHidden)
+                    .map(
+                        any ->
+                            NetworkPathFault.otherMachine(
+                                "it holds %s, which the agent needs"
+                                    .formatted(kafka.bootstrapServers()))));
+  }
+
+  private static Optional<NetworkPathFault> directFault(KafkaSettings kafka) {
     Optional<SSLSocketFactory> tls = kafka.hasTls() ? Optional.of(tls(kafka)) : Optional.empty();
     Optional<NetworkPathFault> fault = Optional.empty();
     for (String server : kafka.bootstrapServers().split(",", -1)) {
@@ -51,7 +72,7 @@ public final class KafkaPathProbe {
     try {
       return fault(kafka)
           .filter(NetworkPathFault::isHidden)
-          .map(fault -> "cannot reach Kafka at %s: %s".formatted(kafka.bootstrapServers(), fault));
+          .map(fault -> "cannot reach Kafka at %s: %s".formatted(kafka.address(), fault));
     } catch (KafkaException unreadableCertificate) {
       return Optional.empty();
     }

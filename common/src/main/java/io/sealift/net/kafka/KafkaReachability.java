@@ -2,6 +2,7 @@ package io.sealift.net.kafka;
 
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
+import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.message.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +19,13 @@ public final class KafkaReachability {
   private static final Set<String> WITH_DEAD_ADDRESS = ConcurrentHashMap.newKeySet();
 
   private KafkaReachability() {}
+
+  /** Returns this machine's address on its way to Kafka, which may lead through a tunnel. */
+  public static String ownAddress(KafkaSettings kafka) throws IOException {
+    return kafka.tunnel().isPresent()
+        ? kafka.tunnel().get().check(TunnelTarget.KAFKA).ownAddress()
+        : ownAddress(kafka.bootstrapServers());
+  }
 
   /**
    * Returns this machine's address on a connection to the first broker that accepts one.

@@ -1,5 +1,6 @@
 package io.sealift.net.kafka;
 
+import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.config.ConfigCheck;
 import io.sealift.runtime.config.ConfigKey;
@@ -127,6 +128,7 @@ public final class KafkaSettings {
 
   private final String bootstrapServers;
   private final Map<String, String> extra;
+  private final Optional<TunnelClient> tunnel;
 
   /**
    * Creates the settings for one Kafka cluster.
@@ -137,6 +139,13 @@ public final class KafkaSettings {
    *     have several lines and 262,144 characters
    */
   public KafkaSettings(String bootstrapServers, Map<String, String> extra) {
+    this(bootstrapServers, extra, Optional.empty());
+  }
+
+  /** Creates settings for a local address that is forwarded through the tunnel, if there is one. */
+  public KafkaSettings(
+      String bootstrapServers, Map<String, String> extra, Optional<TunnelClient> tunnel) {
+    this.tunnel = tunnel;
     if (bootstrapServers.isBlank() || !isLine(bootstrapServers)) {
       throw new IllegalArgumentException(
           "bootstrap servers must be host:port, separated by commas");
@@ -267,11 +276,20 @@ public final class KafkaSettings {
     // Avoid the client's warning that the poll interval exceeds the idle timeout. Without a
     // consumer group, the interval has no other effect.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, idleMillis);
-    return new KafkaSettings(bootstrapServers, properties);
+    return new KafkaSettings(bootstrapServers, properties, tunnel);
   }
 
   public KafkaSettings at(String servers) {
     return new KafkaSettings(servers, extra);
+  }
+
+  public Optional<TunnelClient> tunnel() {
+    return tunnel;
+  }
+
+  /** The address that this machine must reach, for messages. */
+  public String address() {
+    return tunnel.map(through -> through.server().toString()).orElse(bootstrapServers);
   }
 
   public String bootstrapServers() {

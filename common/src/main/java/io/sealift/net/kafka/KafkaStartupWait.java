@@ -1,5 +1,6 @@
 package io.sealift.net.kafka;
 
+import io.sealift.net.tunnel.TunnelException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
@@ -7,6 +8,7 @@ import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
@@ -52,6 +54,11 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
       try {
         send(request);
         return;
+      } catch (TunnelException e) {
+        reason =
+            (e.isAnswered() ? Optional.<String>empty() : KafkaPathProbe.hiddenFault(kafka))
+                .orElse("cannot reach Kafka at %s: %s".formatted(kafka.address(), e.fault()));
+        retries = e.backoff() == Backoff.REFUSAL ? refusal : outage;
       } catch (IOException e) {
         reason = String.valueOf(e.getMessage());
       } catch (RetriableException e) {
@@ -81,7 +88,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
   private void send(Request request) throws IOException, InterruptedException {
     // Connect directly first, because Kafka's client throws the same exception for an unknown host
     // as for a wrong setting.
-    String unused = KafkaReachability.ownAddress(kafka.bootstrapServers());
+    String unused = KafkaReachability.ownAddress(kafka);
     Admin admin = Admin.create(kafka.admin(TIMEOUT));
     try {
       request.send(admin);

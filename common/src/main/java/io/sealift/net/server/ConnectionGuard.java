@@ -271,6 +271,23 @@ public final class ConnectionGuard {
       }
     }
 
+    /** Names the client by its IPv4 address or its IPv6 network. */
+    public String client() {
+      return client;
+    }
+
+    public Channel channel() {
+      return channel;
+    }
+
+    /**
+     * Stops counting and timing an authenticated connection, because another limit applies to it.
+     */
+    public void release() {
+      authenticated();
+      closed(this);
+    }
+
     boolean isCut() {
       return isCut;
     }

@@ -12,16 +12,23 @@ import java.util.Map;
  */
 public final class FairShareLimiter<C> {
   private final int most;
+  private final int mostPerClient;
   private final Map<C, Integer> taken = new HashMap<>();
   private int size;
 
   public FairShareLimiter(int most) {
+    this(most, most);
+  }
+
+  public FairShareLimiter(int most, int mostPerClient) {
     this.most = most;
+    this.mostPerClient = mostPerClient;
   }
 
   /** Takes a slot for the client. Returns false if the client has reached its fair share. */
   public synchronized boolean tryAcquire(C client) {
-    if (2 * taken.getOrDefault(client, 0) >= most - size) {
+    int own = taken.getOrDefault(client, 0);
+    if (2 * own >= most - size || own >= mostPerClient) {
       return false;
     }
     add(client);

@@ -85,6 +85,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param readsPeers true if the agent reads its peers from the topic of its view; absent if it
    *     finds addresses only among the directives
    * @param limitsSending whether the agent can keep a send limit; release 0.1.0 omits it
+   * @param tunnel absent if the agent does not know the head office's port
    */
   @RecordBuilder
   record AgentRegistered(
@@ -111,7 +112,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Optional<SignedJournalPosition> seen,
       Optional<OtherAddresses> others,
       Optional<Boolean> readsPeers,
-      Optional<Boolean> limitsSending)
+      Optional<Boolean> limitsSending,
+      Optional<TunnelAccess> tunnel)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param problem absent if both ports answer; at most 200 characters
  * @param roundTripMicros the round-trip time; 0 if the probe failed
  * @param bytesPerSecond how fast this agent last received from that region
+ * @param tunnel true if the link works only through the head office's port
  */
 public record LinkProbeResult(
     RegionId source,
@@ -21,7 +22,8 @@ public record LinkProbeResult(
     Endpoint address,
     Optional<UntrustedText> problem,
     long roundTripMicros,
-    Optional<Long> bytesPerSecond) {
+    Optional<Long> bytesPerSecond,
+    Optional<Boolean> tunnel) {
   /** The time between two probes of a link that seems open, although requests over it fail. */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
@@ -31,6 +33,7 @@ public record LinkProbeResult(
   }
 
   public LinkProbeResult with(Optional<Long> rate) {
-    return new LinkProbeResult(source, certificateSha256, address, problem, roundTripMicros, rate);
+    return new LinkProbeResult(
+        source, certificateSha256, address, problem, roundTripMicros, rate, tunnel);
   }
 }

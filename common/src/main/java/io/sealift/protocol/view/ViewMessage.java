@@ -216,4 +216,21 @@ public sealed interface ViewMessage {
       return new JournalHistory(state.position(), earlier).lacks(other.state.position());
     }
   }
+
+  /**
+   * Asks an agent without open ports to dial back, because another site waits for a connection to
+   * it.
+   *
+   * @param certificateSha256 names one run of an agent, so that it ignores old calls after a
+   *     restart
+   * @param blockPort false for the control port
+   * @param callId a random value that is valid once, for a few seconds
+   */
+  record TunnelWanted(String certificateSha256, boolean blockPort, RegionId caller, String callId)
+      implements ViewMessage {
+    @Override
+    public String key() {
+      return "tunnel-wanted";
+    }
+  }
 }

@@ -5,8 +5,9 @@ import static io.sealift.runtime.telemetry.MetricDescription.Kind.GAUGE;
 import static io.sealift.runtime.telemetry.MetricDescription.Kind.TIMER;
 
 /**
- * The names of metrics in Micrometer, except for {@link TargetMetricNames}. The page
- * docs/reference/metrics.md is generated from the descriptions in this class.
+ * The names of metrics in Micrometer, except for {@link TargetMetricNames} and {@link
+ * ApiMetricNames}. The page docs/reference/metrics.md is generated from the descriptions in this
+ * class.
  */
 public final class MetricNames {
   @MetricDescription(
@@ -371,21 +372,6 @@ public final class MetricNames {
           "Free space on the fullest disk of the Kafka brokers. Below kafka.disk-reserve,"
               + " coordinators refuse new copies and imports.")
   public static final String KAFKA_DISK_FREE = "sealift.kafka.disk.free";
-
-  @MetricDescription(
-      kind = COUNTER,
-      meaning =
-          "Unauthenticated requests to this coordinator: wrong or expired signatures, unknown or"
-              + " disabled keys, repeated nonces, invalid tokens.")
-  public static final String AUTHENTICATION_REFUSALS = "sealift.authentication.refusals";
-
-  @MetricDescription(
-      kind = COUNTER,
-      meaning =
-          "Addresses that this coordinator has throttled because of too many unauthenticated"
-              + " requests in a minute. Each address counts once a minute. The log contains the"
-              + " address.")
-  public static final String ADDRESSES_THROTTLED = "sealift.addresses.throttled";
 
   @MetricDescription(
       kind = COUNTER,

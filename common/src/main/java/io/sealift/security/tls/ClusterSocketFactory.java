@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -28,10 +29,39 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
   private final List<String> protocols = new ArrayList<>(List.of("http/1.1"));
 
   public ClusterSocketFactory(List<X509Certificate> authorities) throws IOException {
-    sockets = TrustedAuthorities.context(authorities).getSocketFactory();
+    this(authorities, TrustedAuthorities.context(authorities));
+  }
+
+  private ClusterSocketFactory(List<X509Certificate> authorities, SSLContext context) {
+    sockets = context.getSocketFactory();
     for (X509Certificate authority : authorities) {
       authorityName(authority).ifPresent(protocols::add);
     }
+  }
+
+  /** Returns a factory that also trusts this machine's store, so that a proxy may end TLS. */
+  public static ClusterSocketFactory orSystem(List<X509Certificate> authorities) {
+    SystemTrustStore system = SystemTrustStore.ofProcess();
+    // For a cluster's certificate, report why the cluster's authority refuses it, such as its
+    // dates.
+    var trust =
+        new ReloadingTrustStore(
+            chain -> authorities,
+            chain -> isIssuedBy(authorities, chain) ? List.of() : system.issuersOf(chain),
+            chain -> isIssuedBy(authorities, chain) ? List.of() : system.allFor(chain));
+    return new ClusterSocketFactory(authorities, TrustedAuthorities.context(trust));
+  }
+
+  private static boolean isIssuedBy(
+      List<X509Certificate> authorities, List<X509Certificate> chain) {
+    return TlsCertificate.isSignedBy(chain.get(0), authorities);
+  }
+
+  /**
+   * Whether a coordinator itself has answered the handshake of one of these sockets, and no proxy.
+   */
+  public static boolean endsAtCoordinator(SSLSocket socket) {
+    return String.valueOf(socket.getApplicationProtocol()).startsWith(AUTHORITY_PREFIX);
   }
 
   /**

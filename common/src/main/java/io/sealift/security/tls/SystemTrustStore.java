@@ -67,7 +67,7 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
     return new ReloadingTrustStore(this::issuersOf, this::allFor);
   }
 
-  private List<X509Certificate> allFor(List<X509Certificate> chain) throws IOException {
+  List<X509Certificate> allFor(List<X509Certificate> chain) throws IOException {
     try {
       return authorities();
     } catch (IOException e) {
@@ -111,7 +111,7 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
    * Returns only those CA certificates of the bundle that contain an issuer name of this chain.
    * This is tried first, because parsing the whole bundle would slow down short commands.
    */
-  private List<X509Certificate> issuersOf(List<X509Certificate> chain) throws IOException {
+  List<X509Certificate> issuersOf(List<X509Certificate> chain) throws IOException {
     List<String> names =
         chain.stream().map(each -> text(each.getIssuerX500Principal().getEncoded())).toList();
     return inBundle(encoded -> names.stream().anyMatch(encoded::contains));

@@ -252,6 +252,7 @@ final class TestMessages {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
         new AgentMessage.IdClaimed(
@@ -270,7 +271,8 @@ final class TestMessages {
                     new Endpoint("north.example", 9102),
                     Optional.of(new UntrustedText("no answer")),
                     0,
-                    Optional.of(65_536L)))),
+                    Optional.of(65_536L),
+                    Optional.empty()))),
         new AgentMessage.ViewApplied(
             AGENT,
             SOUTH,
@@ -312,6 +314,7 @@ final class TestMessages {
                 new ViewMessage.ImageWithReaders(
                     List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
         new ViewMessage.RollCall(NOON),
+        new ViewMessage.TunnelWanted("ab".repeat(32), true, new RegionId("north"), "call"),
         new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead(
             new SignedJournalPosition(new JournalPosition(1, "second", 42), "c2lnbmVk"),

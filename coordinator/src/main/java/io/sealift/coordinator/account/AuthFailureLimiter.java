@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.ApiMetricNames;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,8 +33,8 @@ public final class AuthFailureLimiter {
 
   public AuthFailureLimiter(int most, MeterRegistry meters) {
     this.most = most;
-    this.refusals = meters.counter(MetricNames.AUTHENTICATION_REFUSALS);
-    this.throttled = meters.counter(MetricNames.ADDRESSES_THROTTLED);
+    this.refusals = meters.counter(ApiMetricNames.AUTHENTICATION_REFUSALS);
+    this.throttled = meters.counter(ApiMetricNames.ADDRESSES_THROTTLED);
   }
 
   public static AuthFailureLimiter withDefaultLimit(MeterRegistry meters) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -224,6 +225,15 @@ public final class Authenticator {
 
   public AccessKeyUseTracker lastUses() {
     return lastUses;
+  }
+
+  /**
+   * Returns the holder of an enabled access key, if the check accepts its secret. This is for
+   * signatures of a fresh challenge, which need neither a date nor a nonce.
+   */
+  public Optional<CallerIdentity> identify(String accessKeyId, Predicate<String> isSignedWith) {
+    Credential credential = credentials.read(view, accessKeyId);
+    return isSignedWith.test(credential.secret()) ? credential.identity() : Optional.empty();
   }
 
   public boolean isEnabled(String accessKeyId) {

@@ -8,10 +8,16 @@ import io.sealift.coordinator.alibaba.rpc.RpcServer;
 import io.sealift.coordinator.api.agent.KeyCheckClient;
 import io.sealift.coordinator.api.console.ConsoleServer;
 import io.sealift.coordinator.api.framing.StrictRequestDecoder;
+import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
+import io.sealift.coordinator.http.HttpExchange;
 import io.sealift.coordinator.http.RequestPipeline;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.http.SessionCookie;
 import io.sealift.coordinator.problem.HttpWebhookTransport;
+import io.sealift.coordinator.tunnel.AuditedAdmission;
+import io.sealift.coordinator.tunnel.ClusterAdmission;
+import io.sealift.coordinator.tunnel.TunnelAdmission;
+import io.sealift.coordinator.tunnel.TunnelServer;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.server.ConnectionGuard;
@@ -19,6 +25,7 @@ import io.sealift.net.server.ConnectionLimitingTransport;
 import io.sealift.net.server.PathProbeHandler;
 import io.sealift.net.server.TcpSocketTuning;
 import io.sealift.runtime.config.Loopback;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -63,6 +70,7 @@ public final class ApiServer implements AutoCloseable {
   private final HttpServer server;
   private final HttpServer metrics;
   private final RestApi rest;
+  private final TunnelServer tunnels;
   private final Supplier<HttpServer> newPlainServer;
   private final HttpServer plainMetrics;
   private final List<HttpServer> started = new CopyOnWriteArrayList<>();
@@ -74,6 +82,7 @@ public final class ApiServer implements AutoCloseable {
       Vertx vertx, ApiSettings settings, ApiServices services, RoleMetricsRegistry telemetry) {
     this.settings = settings;
     this.workers = workers(settings);
+    this.tunnels = new TunnelServer(admission(services), telemetry.registry());
     SessionCookie cookie =
         settings.certificate().isPresent() ? SessionCookie.OVER_TLS : SessionCookie.IN_THE_CLEAR;
     var webhooks = new HttpWebhookTransport(new ProxySettings(System.getenv()));
@@ -115,13 +124,34 @@ public final class ApiServer implements AutoCloseable {
             });
   }
 
-  private static Handler<HttpServerRequest> byPath(
+  private static TunnelAdmission admission(ApiServices services) {
+    RoleRuntime runtime = services.runtime();
+    Optional<CertificateAuthoritySettings> authority = services.certificates().authority();
+    var rules =
+        new ClusterAdmission(
+            services.tunnels(),
+            services.view(),
+            services.agents(),
+            services.authenticator(),
+            () ->
+                authority.isPresent()
+                    ? authority.get().at(runtime.instant()).authorities()
+                    : List.of(),
+            runtime);
+    return new AuditedAdmission(
+        rules, services.audits(), services.authenticator().refusals(), runtime);
+  }
+
+  private Handler<HttpServerRequest> byPath(
       Handler<HttpServerRequest> rpc, ConsoleServer console, Handler<HttpServerRequest> others) {
     return request -> {
       if (request.isSSL()) {
         request.response().putHeader(STRICT_TRANSPORT, ONE_YEAR);
       }
-      if (ConsoleServer.serves(String.valueOf(request.path()))) {
+      request.headers().set(HttpExchange.SENDER, tunnels.originOf(request));
+      if (tunnels.serves(request)) {
+        tunnels.handle(request);
+      } else if (ConsoleServer.serves(String.valueOf(request.path()))) {
         console.handle(request);
       } else {
         (RPC_PATH.equals(request.path()) ? rpc : new PathProbeHandler(PortKind.API, others))

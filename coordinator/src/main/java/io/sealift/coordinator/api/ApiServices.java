@@ -15,6 +15,7 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.tunnel.ClusterTunnels;
 import io.sealift.model.IdSource;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.runtime.schedule.RoleRuntime;
@@ -47,4 +48,5 @@ public record ApiServices(
     ClusterCertificates certificates,
     ClusterBackupService backups,
     IdSource ids,
-    RoleRuntime runtime) {}
+    RoleRuntime runtime,
+    ClusterTunnels tunnels) {}

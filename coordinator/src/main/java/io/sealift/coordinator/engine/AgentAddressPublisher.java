@@ -296,6 +296,7 @@ final class AgentAddressPublisher implements RecordHandler {
         Optional.empty(),
         agent.others(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        agent.tunnel());
   }
 }

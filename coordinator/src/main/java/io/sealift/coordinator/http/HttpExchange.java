@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A request in progress.
@@ -18,8 +19,15 @@ import java.util.Map;
  */
 public record HttpExchange(
     Context context, HttpServerRequest request, String requestId, TraceParent trace) {
+  /**
+   * The header in which the server notes the sender's IP address. It replaces any value from the
+   * sender.
+   */
+  public static final String SENDER = "sealift-sender";
+
   public String address() {
-    return String.valueOf(request.remoteAddress().hostAddress());
+    return Objects.requireNonNullElse(
+        request.headers().get(SENDER), request.remoteAddress().hostAddress());
   }
 
   /**

@@ -25,6 +25,8 @@ import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.tunnel.ClusterTunnels;
+import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.KafkaHealth;
@@ -206,7 +208,8 @@ final class ApiFixture implements AutoCloseable {
                 certificates,
                 backups,
                 new RandomIdSource(),
-                new ManualRuntime(() -> now)),
+                new ManualRuntime(() -> now),
+                new ClusterTunnels(LocalTargets.NONE, (region, message) -> {})),
             telemetry);
     port = server.start();
     metricsPort = server.startMetrics("127.0.0.1", 0);

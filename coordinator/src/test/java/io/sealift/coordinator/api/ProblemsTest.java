@@ -416,7 +416,8 @@ final class ProblemsTest extends ProblemsFixture {
             port.endpoint(),
             problem.map(UntrustedText::new),
             0,
-            empty());
+            empty(),
+            Optional.empty());
     api.agents
         .links()
         .onAgentMessage(

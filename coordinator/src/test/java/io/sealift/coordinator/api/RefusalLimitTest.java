@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.ApiMetricNames;
 import io.sealift.security.signature.AccessKey;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -54,13 +54,13 @@ final class RefusalLimitTest {
       Reply reply = api.get(WRONG, "/v1/images");
       assertThat(reply.status()).isEqualTo(429);
       assertThat(reply.headers().get("retry-after")).containsExactly("60");
-      assertThat(counted(MetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MOST + 2);
-      assertThat(counted(MetricNames.ADDRESSES_THROTTLED)).isEqualTo(1);
+      assertThat(counted(ApiMetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MOST + 2);
+      assertThat(counted(ApiMetricNames.ADDRESSES_THROTTLED)).isEqualTo(1);
       api.now = api.now.plusSeconds(60);
       assertThat(badRpc(api)).isEqualTo("SignatureDoesNotMatch");
       assertThat(api.get(WRONG, "/v1/images").status()).isEqualTo(401);
-      assertThat(counted(MetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MOST + 4);
-      assertThat(counted(MetricNames.ADDRESSES_THROTTLED)).isEqualTo(1);
+      assertThat(counted(ApiMetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MOST + 4);
+      assertThat(counted(ApiMetricNames.ADDRESSES_THROTTLED)).isEqualTo(1);
     }
   }
 

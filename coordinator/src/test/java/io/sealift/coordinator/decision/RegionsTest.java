@@ -218,6 +218,7 @@ class RegionsTest {
                         new Endpoint("north", 9102),
                         Optional.of(new UntrustedText("no answer")),
                         0,
+                        Optional.empty(),
                         Optional.empty()))));
 
     web.set(TestRule.to(SOUTH, WEST));

@@ -33,6 +33,7 @@ class UnprobedLinksTest {
             new Endpoint("host", 9102),
             isOpen ? Optional.empty() : Optional.of(new UntrustedText("no answer")),
             0,
+            Optional.empty(),
             Optional.empty());
     web.cluster
         .decider()

@@ -202,6 +202,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
         && one.certificateSha256().equals(other.certificateSha256())
         && one.address().equals(other.address())
         && one.problem().equals(other.problem())
+        && one.tunnel().equals(other.tunnel())
         && Math.max(rate, otherRate) <= RATE_CHANGE * Math.min(rate, otherRate);
   }
 

@@ -1,12 +1,14 @@
 package io.sealift.agent.link;
 
 import io.sealift.agent.transfer.BlockClient;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
+import io.sealift.net.tunnel.TunnelException;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.LinkProbeResult;
@@ -16,13 +18,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /** Tests whether another agent's control port and block port are reachable. Sends no ticket. */
-public final class PortProbe {
+public record PortProbe(Function<AgentRegistered, AgentDialers> routes) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  private PortProbe() {}
 
   /**
    * Probes the agent's control port and block port, with a timeout of five seconds for each
@@ -30,13 +31,16 @@ public final class PortProbe {
    *
    * @param isThorough also sends large packets, which doubles the traffic
    */
-  public static LinkProbeResult of(AgentRegistered agent, boolean isThorough) {
+  public LinkProbeResult of(AgentRegistered agent, boolean isThorough) {
     Dialer blockPort;
     try {
-      blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
+      blockPort = BlockClient.findBlockPort(agent, routes.apply(agent), TIMEOUT, () -> {});
     } catch (IOException e) {
       return result(
-          agent, agent.controlEndpoint(), Optional.of(controlFault(agent, e, isThorough)), 0);
+          agent,
+          agent.controlEndpoint(),
+          Optional.of(controlFault(agent, e, isThorough)),
+          Optional.empty());
     }
     // Report the agent's primary address even if another one was dialed, because users and
     // LinkProbeScheduler identify the agent by it.
@@ -45,14 +49,25 @@ public final class PortProbe {
           isThorough
               ? PathFaultDetector.of(blockPort, PortKind.BLOCK, Optional.empty())
               : Optional.empty();
-      return result(agent, agent.blockEndpoint(), fault, block.roundTripNanos());
+      return result(
+          agent, agent.blockEndpoint(), fault, Optional.of(block).filter(any -> fault.isEmpty()));
     } catch (IOException e) {
-      return result(agent, agent.blockEndpoint(), Optional.of(NetworkPathProbe.unconnected(e)), 0);
+      return result(
+          agent,
+          agent.blockEndpoint(),
+          Optional.of(
+              e instanceof TunnelException tunnel
+                  ? tunnel.fault()
+                  : NetworkPathProbe.unconnected(e)),
+          Optional.empty());
     }
   }
 
   private static NetworkPathFault controlFault(
       AgentRegistered agent, IOException e, boolean isThorough) {
+    if (e instanceof TunnelException tunnel) {
+      return tunnel.fault();
+    }
     // Only the exception's message shows whether the connection was accepted before it failed.
     boolean wasAccepted =
         e instanceof SSLException || String.valueOf(e.getMessage()).matches("Read.*|.*reset.*");
@@ -74,14 +89,15 @@ public final class PortProbe {
       AgentRegistered agent,
       Endpoint tried,
       Optional<NetworkPathFault> fault,
-      long roundTripNanos) {
+      Optional<DialedConnection> open) {
     return new LinkProbeResult(
         agent.region(),
         agent.certificateSha256(),
         tried,
         fault.map(
             found -> new UntrustedText(found.isHidden() ? found.toString() : found.finding())),
-        fault.isPresent() ? 0 : TimeUnit.NANOSECONDS.toMicros(roundTripNanos),
-        Optional.empty());
+        TimeUnit.NANOSECONDS.toMicros(open.map(DialedConnection::roundTripNanos).orElse(0L)),
+        Optional.empty(),
+        open.flatMap(block -> block.way().tunnel()).map(any -> true));
   }
 }

@@ -1,9 +1,12 @@
 package io.sealift.agent.server;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.ConnectionLimitingTransport;
 import io.sealift.net.server.TcpSocketTuning;
+import io.sealift.net.tunnel.LoopbackSockets;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -12,6 +15,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -95,6 +99,7 @@ public abstract class AgentHttpServer {
             return;
           }
           place.requestReceived();
+          limitBuffersOfTunnel(place.channel());
           request.response().endHandler(ended -> place.responseSent());
           if (request.headers().contains(ReleaseHeader.NAME)) {
             // Set the release header last, because building an error response clears the headers.
@@ -129,5 +134,12 @@ public abstract class AgentHttpServer {
 
   final boolean isStopping() {
     return stopping;
+  }
+
+  private static void limitBuffersOfTunnel(Channel channel) {
+    if (channel.remoteAddress() instanceof InetSocketAddress peer
+        && LoopbackSockets.isOfCaller(peer.getAddress())) {
+      channel.config().setOption(ChannelOption.SO_SNDBUF, LoopbackSockets.BUFFER_BYTES);
+    }
   }
 }

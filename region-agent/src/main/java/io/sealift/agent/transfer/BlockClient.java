@@ -5,8 +5,10 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.model.FailureException;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.StopSignal;
 import io.sealift.net.dial.AgentDialers;
+import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.http.BlockConnection;
@@ -24,6 +26,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +67,17 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
+  /**
+   * The address alone is no key, because branches behind NAT often have the same private address.
+   */
+  private record PoolKey(QualifiedAgentId agent, Endpoint endpoint) {}
+
   private final PullConnection.Connector connector;
   private final AgentSigner signer;
   private final Timeouts timeouts;
   private final Counter userCopyBytes;
-  private final Map<Endpoint, Deque<PullConnection>> idle = new HashMap<>();
+  private final Function<AgentRegistered, AgentDialers> routes;
+  private final Map<PoolKey, Deque<PullConnection>> idle = new HashMap<>();
 
   /**
    * Caches which address to dial for an agent that has several: the address at which its
@@ -83,7 +92,9 @@ public final class BlockClient implements AutoCloseable {
       PullConnection.Connector connector,
       AgentSigner signer,
       Timeouts timeouts,
-      MeterRegistry meters) {
+      MeterRegistry meters,
+      Function<AgentRegistered, AgentDialers> routes) {
+    this.routes = routes;
     this.connector = connector;
     this.signer = signer;
     this.timeouts = timeouts;
@@ -106,7 +117,7 @@ public final class BlockClient implements AutoCloseable {
     List<ByteRange> ranges = pull.ranges();
     try {
       return exchange(
-          blockPort(source, stop),
+          source,
           ranges.stream().map(range -> call.head(range.toString())).collect(Collectors.joining()),
           stop,
           connection ->
@@ -126,11 +137,18 @@ public final class BlockClient implements AutoCloseable {
   }
 
   private Dialer blockPort(AgentRegistered source, StopSignal stop) throws FailureException {
-    Dialer port =
-        source.others().isEmpty() ? Dialer.of(source.blockEndpoint()) : proved.getIfPresent(source);
-    if (port == null) {
+    AgentDialers ports = routes.apply(source);
+    if (ports.others().isEmpty() && ports.tunnels().isEmpty()) {
+      return Dialer.of(source.blockEndpoint());
+    }
+    Dialer port = proved.getIfPresent(source);
+    // Search again when the control port no longer uses the tunnel, because a direct route may work
+    // now.
+    if (port == null
+        || (port.ways().get(0).tunnel().isPresent()
+            && ports.control().lastRoute().flatMap(DialRoute::tunnel).isEmpty())) {
       try {
-        port = findBlockPort(source, timeouts.progress(), stop::check);
+        port = findBlockPort(source, ports, timeouts.progress(), stop::check);
       } catch (IOException e) {
         throw BlockConnection.failure(source.controlEndpoint(), e);
       }
@@ -147,9 +165,12 @@ public final class BlockClient implements AutoCloseable {
    * @throws IOException if no address completes a TLS handshake with the agent's certificate
    */
   public static <E extends Exception> Dialer findBlockPort(
-      AgentRegistered agent, Duration timeout, Dialer.CancellationCheck<E> wanted)
+      AgentRegistered agent,
+      AgentDialers ports,
+      Duration timeout,
+      Dialer.CancellationCheck<E> wanted)
       throws IOException, E {
-    AgentDialers ports = AgentDialers.of(agent);
+
     SSLSocketFactory trust =
         LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
     try (DialedConnection control =
@@ -170,8 +191,10 @@ public final class BlockClient implements AutoCloseable {
   }
 
   private SegmentResponseBody exchange(
-      Dialer port, String heads, StopSignal stop, ResponseReader answer) throws FailureException {
-    @Nullable PullConnection kept = takeIdle(port.endpoint());
+      AgentRegistered source, String heads, StopSignal stop, ResponseReader answer)
+      throws FailureException {
+    Dialer port = blockPort(source, stop);
+    @Nullable PullConnection kept = takeIdle(new PoolKey(source.name(), port.endpoint()));
     if (kept != null) {
       try {
         return exchange(kept, heads, stop, answer);
@@ -205,14 +228,15 @@ public final class BlockClient implements AutoCloseable {
     userCopyBytes.increment(bytes);
   }
 
-  private synchronized @Nullable PullConnection takeIdle(Endpoint endpoint) {
-    Deque<PullConnection> connections = idle.get(endpoint);
+  private synchronized @Nullable PullConnection takeIdle(PoolKey key) {
+    Deque<PullConnection> connections = idle.get(key);
     return connections == null ? null : connections.pollFirst();
   }
 
-  synchronized void giveBack(PullConnection connection) {
+  synchronized void giveBack(AgentRegistered source, PullConnection connection) {
     Deque<PullConnection> connections =
-        idle.computeIfAbsent(connection.endpoint(), key -> new ArrayDeque<>());
+        idle.computeIfAbsent(
+            new PoolKey(source.name(), connection.endpoint()), key -> new ArrayDeque<>());
     if (closed || connections.size() >= MAX_IDLE_PER_ENDPOINT) {
       connection.close();
     } else {

@@ -86,7 +86,7 @@ public final class SegmentResponseBody implements AutoCloseable {
     closed = true;
     boolean complete = range == ranges.size() - 1 && position == ranges.get(range).end();
     if (complete && !connection.hasUnreadBytes()) {
-      client.giveBack(connection);
+      client.giveBack(call.source(), connection);
     } else {
       connection.close();
     }

@@ -59,6 +59,7 @@ class AgentRegistryUpdaterTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private void refreshAfter(Duration time) {

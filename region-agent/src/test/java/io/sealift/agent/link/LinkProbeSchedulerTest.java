@@ -10,6 +10,7 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
@@ -67,6 +68,7 @@ class LinkProbeSchedulerTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent, now);
     return agent;
@@ -80,7 +82,7 @@ class LinkProbeSchedulerTest {
       heard(new RegionId("not-needed"), number, 1);
       all.add(
           new LinkProbeScheduler(
-              PortProbe::of,
+              new PortProbe(AgentDialers::of)::of,
               heard(SOUTH, number, 1).name(),
               new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
               NORTH::equals,
@@ -98,6 +100,7 @@ class LinkProbeSchedulerTest {
                         agent.blockEndpoint(),
                         problem.map(UntrustedText::new),
                         0,
+                        Optional.empty(),
                         Optional.empty());
                   },
                   Runnable::run,
@@ -149,7 +152,7 @@ class LinkProbeSchedulerTest {
 
   @Test
   void aClosedPortIsNamed() {
-    LinkProbeResult probe = PortProbe.of(heard(NORTH, 1, 1), true);
+    LinkProbeResult probe = new PortProbe(AgentDialers::of).of(heard(NORTH, 1, 1), true);
 
     assertThat(probe.address()).hasToString("127.0.0.1:1");
     assertThat(probe.problem()).contains(new UntrustedText("connection refused"));
@@ -157,7 +160,7 @@ class LinkProbeSchedulerTest {
 
   private LinkProbeScheduler amongThirty() {
     return new LinkProbeScheduler(
-        PortProbe::of,
+        new PortProbe(AgentDialers::of)::of,
         heard(SOUTH, 0, 1).name(),
         new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
         region -> !region.equals(SOUTH),
@@ -192,6 +195,7 @@ class LinkProbeSchedulerTest {
                   agent.blockEndpoint(),
                   problem,
                   probed.size(),
+                  Optional.empty(),
                   Optional.empty());
             },
             Runnable::run,

@@ -13,6 +13,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
 import io.sealift.runtime.schedule.SystemRuntime;
@@ -283,7 +284,8 @@ abstract class BlockReceiverContract {
             BlockConnection::open,
             fixture.puller,
             BlockConnection.Timeouts.DEFAULT,
-            fixture.meters);
+            fixture.meters,
+            AgentDialers::of);
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.STALL, 100_000, 1);
         SegmentResponseBody body =
             patient.pull(fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), stop)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.FailureException;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
 import java.nio.ByteBuffer;
@@ -86,7 +87,8 @@ class SendLimitTest {
                 BlockConnection::open,
                 north.puller,
                 BlockConnection.Timeouts.DEFAULT,
-                north.meters);
+                north.meters,
+                AgentDialers::of);
         SegmentResponseBody body = pull(client, north.ticket())) {
       assertRead(body, 0, count);
       assertThat(north.bytes("sendfile")).isLessThan(100);

@@ -57,6 +57,7 @@ class SourceAgentSelectorTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         now);
   }

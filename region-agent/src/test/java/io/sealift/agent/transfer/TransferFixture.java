@@ -16,6 +16,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -153,6 +154,7 @@ final class TransferFixture implements AutoCloseable {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -161,7 +163,8 @@ final class TransferFixture implements AutoCloseable {
         BlockConnection::open,
         agentSigner,
         new BlockConnection.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2)),
-        meters);
+        meters,
+        AgentDialers::of);
   }
 
   String ticket() {

@@ -5,6 +5,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.PinnedTlsClientCache;
 import io.sealift.protocol.message.AgentErrorResponse;
@@ -36,7 +37,7 @@ public final class KeyCheckClient {
   private final LiveAgents agents;
   private final TicketSigner tickets;
   private final InstantSource clock;
-  private final PinnedTlsClientCache clients = new PinnedTlsClientCache();
+  private final PinnedTlsClientCache clients = new PinnedTlsClientCache(AgentDialers::of);
 
   public KeyCheckClient(LiveAgents agents, TicketSigner tickets, InstantSource clock) {
     this.agents = agents;

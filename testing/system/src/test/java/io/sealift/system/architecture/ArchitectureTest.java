@@ -303,6 +303,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                 "io.sealift.agent.server..",
                 "io.sealift.coordinator.api.framing..",
+                "io.sealift.coordinator.tunnel..",
                 "io.sealift.net.server..")
             .should()
             .dependOnClassesThat()

@@ -49,6 +49,7 @@ class RuntimeRulesTest {
           "io.sealift.net.kafka", // Kafka's clients have their own clock and threads.
           "io.sealift.net.dial", // Real sockets.
           "io.sealift.net.http", // Real sockets.
+          "io.sealift.net.tunnel", // Real sockets.
           "io.sealift.operations.doctor", // Checks the real machine.
           "io.sealift.agent.store.s3"); // The AWS SDK has its own clock and threads.
 

@@ -16,6 +16,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.release.ProgramRelease;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
 import io.sealift.net.kafka.KafkaSettings;
@@ -62,7 +63,8 @@ final class HostileSite implements AutoCloseable {
           BlockConnection::open,
           signer,
           BlockConnection.Timeouts.DEFAULT,
-          new SimpleMeterRegistry());
+          new SimpleMeterRegistry(),
+          AgentDialers::of);
   private final TaskMessage.CopySegment task;
   private final AgentRegistered source;
 
@@ -103,6 +105,7 @@ final class HostileSite implements AutoCloseable {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty()));
     }
   }
@@ -139,7 +142,10 @@ final class HostileSite implements AutoCloseable {
 
   void fetchKey() throws FailureException {
     new SourceControlPortClient(
-            SystemRuntime.INSTANCE, signer, keys, AgentNetwork.SYSTEM.control().apply(certificate))
+            SystemRuntime.INSTANCE,
+            signer,
+            keys,
+            AgentNetwork.system(Optional.empty()).control().apply(certificate))
         .request(
             source,
             task.grantTicket(),

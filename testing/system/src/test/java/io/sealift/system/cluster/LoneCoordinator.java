@@ -4,6 +4,7 @@ import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
 import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.operations.audit.AuditSettings;
@@ -39,6 +40,7 @@ final class LoneCoordinator {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        AuditSettings.IN_LOG);
+        AuditSettings.IN_LOG,
+        LocalTargets.NONE);
   }
 }

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
+import io.sealift.runtime.telemetry.ApiMetricNames;
 import io.sealift.runtime.telemetry.MetricDescription;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
@@ -44,7 +45,11 @@ public final class MetricsPage {
     lines.add("| metric | kind | unit | tags | meaning |");
     lines.add("|---|---|---|---|---|");
     for (Field field :
-        Stream.of(MetricNames.class, SiteMetricNames.class, TargetMetricNames.class)
+        Stream.of(
+                MetricNames.class,
+                SiteMetricNames.class,
+                TargetMetricNames.class,
+                ApiMetricNames.class)
             .flatMap(names -> Arrays.stream(names.getDeclaredFields()))
             .toList()) {
       if (field.getType() == String.class) {

@@ -19,6 +19,7 @@ import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.rules.TransferModeSetting;
+import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Principals;
@@ -272,7 +273,8 @@ public final class JvmCluster implements Cluster {
                 Optional.empty(),
                 kafka.certificateOf(Principals.COORDINATOR),
                 Optional.empty(),
-                auditSettings("coordinator")),
+                auditSettings("coordinator"),
+                LocalTargets.NONE),
             telemetry);
     coordinatorPort = started.port();
     coordinator = Optional.of(new RunningCoordinator(started, telemetry));
@@ -335,7 +337,9 @@ public final class JvmCluster implements Cluster {
                 restAfter),
             new RegionAgentSettings.Management(
                 HOST, kafka.certificateOf(Principals.agent(new RegionId(region)))),
-            auditSettings(agentName(role)));
+            auditSettings(agentName(role)),
+            Optional.empty(),
+            false);
     try {
       RegionAgent agent =
           startsAlone

@@ -9,6 +9,7 @@ import io.sealift.blocks.patch.PatchBuffers;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.http.BlockConnection;
@@ -93,7 +94,9 @@ public final class SimulatedNetwork {
           return (request, body, maxBytes) -> fetch(process, certificate, request, body);
         },
         (agent, isThorough) -> probe(process, agent),
-        List::of);
+        List::of,
+        AgentDialers::of,
+        (call, listener) -> {});
   }
 
   /** Drops all packets between two machines. Both still reach Kafka. */
@@ -247,6 +250,7 @@ public final class SimulatedNetwork {
             agent.blockEndpoint(),
             Optional.empty(),
             micros,
+            Optional.empty(),
             Optional.empty());
       }
     } catch (IOException e) {
@@ -260,6 +264,7 @@ public final class SimulatedNetwork {
         agent.controlEndpoint(),
         Optional.of(new UntrustedText(problem)),
         0,
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -1,0 +1,142 @@
+package io.sealift.net.tunnel;
+
+import io.sealift.net.http.ClientWebSocket;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RoleRuntime;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.schedule.Worker;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.commons.io.IOUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the broker's address {@code localhost:PORT} on a site, and carries each connection through
+ * a tunnel. Kafka's clients always go to the address that the broker advertises, so the port is the
+ * same in the whole cluster. Agents on one machine share it: the first one listens, and another
+ * takes over when that one stops. Thread-safe.
+ */
+public final class KafkaForwarder implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaForwarder.class);
+  private static final int MAX_CONNECTIONS = 200;
+  private static final int LOCAL_TIMEOUT_MILLIS = 10_000;
+
+  private final RoleRuntime runtime = SystemRuntime.INSTANCE;
+  private final TunnelClient headOffice;
+  private final InetSocketAddress address;
+  private final Worker thread = runtime.worker("kafka-forwarder");
+  private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
+  private Backoff backoff = Backoff.CONNECTION;
+  private int failures;
+  private long nextAttemptNanos;
+
+  /** Starts to forward in the background. It listens once the head office has answered. */
+  public KafkaForwarder(TunnelClient headOffice, int port) {
+    this.headOffice = headOffice;
+    this.address = LoopbackSockets.at(port);
+    thread.repeat(Duration.ZERO, Duration.ofSeconds(1), this::listen);
+  }
+
+  private void listen() {
+    if (isServed() || !mayAttempt()) {
+      return;
+    }
+    try (ServerSocketChannel listener = ServerSocketChannel.open()) {
+      // Bind only while the broker listens. If it runs on this machine, we would otherwise take its
+      // port during a restart.
+      open().close();
+      listener.bind(address, MAX_CONNECTIONS);
+      while (true) {
+        SocketChannel accepted = listener.accept();
+        if (connections.size() < MAX_CONNECTIONS) {
+          connections.add(accepted);
+          runtime.start("tunnel", () -> forward(accepted));
+        } else {
+          accepted.close();
+        }
+      }
+    } catch (IOException e) {
+      log(e);
+    }
+  }
+
+  private boolean isServed() {
+    try (Socket probe = new Socket()) {
+      probe.connect(address, LOCAL_TIMEOUT_MILLIS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private void forward(SocketChannel client) {
+    try (client) {
+      if (sendsBytes(client) && mayAttempt()) {
+        LoopbackSockets.tuned(client);
+        open().relay(client);
+      }
+    } catch (IOException e) {
+      log(e);
+    } finally {
+      connections.remove(client);
+    }
+  }
+
+  /** Waits for the client's first bytes, so that the probes of other agents cause no traffic. */
+  private static boolean sendsBytes(SocketChannel client) throws IOException {
+    try (Selector selector = Selector.open()) {
+      client.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+      selector.select(LOCAL_TIMEOUT_MILLIS);
+    }
+    client.configureBlocking(true);
+    return client.socket().getInputStream().available() > 0;
+  }
+
+  private ClientWebSocket open() throws TunnelException {
+    try {
+      ClientWebSocket tunnel = headOffice.connect(TunnelTarget.KAFKA);
+      synchronized (this) {
+        failures = 0;
+      }
+      return tunnel;
+    } catch (TunnelException e) {
+      synchronized (this) {
+        backoff = e.backoff();
+        if (failures++ == 0) {
+          nextAttemptNanos = runtime.nanoTime();
+        }
+      }
+      throw e;
+    }
+  }
+
+  /** After a failure, lets only one of Kafka's clients try in each pause, to save traffic. */
+  private synchronized boolean mayAttempt() {
+    if (failures > 0 && runtime.nanoTime() - nextAttemptNanos < 0) {
+      return false;
+    }
+    nextAttemptNanos =
+        runtime.nanoTime() + backoff.withJitter(failures, runtime.random()).toNanos();
+    return true;
+  }
+
+  // The agent's status names the cause, from its own probe of the tunnel.
+  private static void log(IOException e) {
+    LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("connection to Kafka not forwarded");
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+    connections.forEach(IOUtils::closeQuietly);
+  }
+}

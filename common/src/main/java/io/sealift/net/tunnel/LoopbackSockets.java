@@ -1,0 +1,109 @@
+package io.sealift.net.tunnel;
+
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.security.signature.Hashes;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+
+/** The connections between the end of a tunnel and a port of the same machine. Thread-safe. */
+public final class LoopbackSockets {
+  /**
+   * The size of their socket buffers. The default of several MiB would hide a slow or dead peer.
+   */
+  public static final int BUFFER_BYTES = 64 << 10;
+
+  private static final int LOOPBACK_NETWORK = 127;
+  private static final int RANGE_BITS = 6;
+
+  /**
+   * Each kind of caller has its own quarter of 127.0.0.0/8, so that a stranger cannot get a site's
+   * address.
+   */
+  public enum CallerKind {
+    SITE(1),
+    USER(2),
+    STRANGER(3);
+
+    private final int quarter;
+
+    CallerKind(int quarter) {
+      this.quarter = quarter;
+    }
+  }
+
+  private LoopbackSockets() {}
+
+  /**
+   * Returns the source address of a caller's connections, which is the same after a restart.
+   * Servers limit clients by address, so they can then tell callers apart.
+   */
+  public static String addressOf(CallerKind kind, String caller) {
+    byte[] hash = Hashes.newSha256().digest(caller.getBytes(StandardCharsets.UTF_8));
+    // An even last byte is never the broadcast address.
+    return "127.%d.%d.%d"
+        .formatted((kind.quarter << RANGE_BITS) | (hash[0] & 0x3f), hash[1] & 0xff, hash[2] & 0xfe);
+  }
+
+  /** Whether a connection from this address comes out of a tunnel. */
+  public static boolean isOfCaller(InetAddress address) {
+    byte[] bytes = address.getAddress();
+    return address instanceof Inet4Address
+        && bytes[0] == LOOPBACK_NETWORK
+        && (bytes[1] & 0xff) >> RANGE_BITS != 0;
+  }
+
+  /**
+   * Returns the address at which this machine reaches its own listener, which may be bound to all
+   * addresses.
+   */
+  public static InetSocketAddress ofListener(Endpoint bound) throws UnknownHostException {
+    InetAddress host = InetAddress.getByName(bound.host());
+    return host.isAnyLocalAddress() ? at(bound.port()) : new InetSocketAddress(host, bound.port());
+  }
+
+  /**
+   * Returns the address to bind before connecting to the listener. IPv6 has only one loopback
+   * address, so its callers share that.
+   */
+  public static InetSocketAddress sourceFor(InetSocketAddress listener, String callerAddress) {
+    return listener.getAddress() instanceof Inet4Address
+        ? new InetSocketAddress(callerAddress, 0)
+        : new InetSocketAddress(0);
+  }
+
+  /** Returns a port of 127.0.0.1. */
+  public static InetSocketAddress at(int port) {
+    return new InetSocketAddress("127.0.0.1", port);
+  }
+
+  static SocketChannel tuned(SocketChannel channel) throws IOException {
+    return channel
+        .setOption(StandardSocketOptions.TCP_NODELAY, true)
+        .setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES)
+        .setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
+  }
+
+  /** Connects the channel to a new one, and returns that. Java has no {@code socketpair}. */
+  static SocketChannel otherEndOf(SocketChannel channel) throws IOException {
+    try (ServerSocketChannel listener = ServerSocketChannel.open()) {
+      listener.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES).bind(at(0));
+      tuned(channel).connect(listener.getLocalAddress());
+      SocketAddress own = channel.getLocalAddress();
+      while (true) {
+        SocketChannel accepted = listener.accept();
+        if (accepted.getRemoteAddress().equals(own)) {
+          return tuned(accepted);
+        }
+        accepted.close(); // Another program of this machine was faster.
+      }
+    }
+  }
+}

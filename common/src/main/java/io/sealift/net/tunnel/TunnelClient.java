@@ -1,0 +1,204 @@
+package io.sealift.net.tunnel;
+
+import io.sealift.net.dial.AgentDialers;
+import io.sealift.net.dial.DialedConnection;
+import io.sealift.net.dial.Dialer;
+import io.sealift.net.dial.HttpProxy;
+import io.sealift.net.dial.NetworkPathFault;
+import io.sealift.net.dial.NetworkPathFault.Cause;
+import io.sealift.net.dial.NetworkPathProbe;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.dial.Tunnel;
+import io.sealift.net.dial.Urls;
+import io.sealift.net.http.ClientWebSocket;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.security.tls.ClusterSocketFactory;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Opens tunnels through the head office's port. Thread-safe.
+ *
+ * @param url the API's URL, with {@code https}. Its certificate must be from one of the
+ *     authorities, or from this machine's trust store
+ */
+public record TunnelClient(
+    URI url, Authorities authorities, ProxySettings proxies, TunnelCredentials credentials) {
+  private static final Duration REACH = Duration.ofSeconds(5);
+
+  /** The timeout for each answer. It includes the time in which a branch must dial back. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  /**
+   * The round trips in a tunnel's last step, if an agent dials back: Kafka, TCP, TLS, the upgrade
+   * and the proof.
+   */
+  private static final int DIAL_BACK_ROUND_TRIPS = 5;
+
+  /** Supplies the cluster's authorities, which may change while an agent runs. */
+  @FunctionalInterface
+  public interface Authorities {
+    List<X509Certificate> read() throws IOException;
+  }
+
+  private record FixedAuthorities(List<X509Certificate> read) implements Authorities {}
+
+  // A factory is kept, because it lets TLS resume sessions.
+  private static final Map<List<X509Certificate>, SSLSocketFactory> FACTORIES =
+      new ConcurrentHashMap<>();
+
+  private record OpenTunnel(ClientWebSocket socket, TunnelPath path, long roundTripNanos) {}
+
+  private record Route(TunnelClient client, TunnelTarget target) implements Tunnel {
+    @Override
+    public long connect(SocketChannel channel) throws IOException {
+      OpenTunnel tunnel = client.open(target);
+      try {
+        SocketChannel end = LoopbackSockets.otherEndOf(channel);
+        SystemRuntime.INSTANCE.start("tunnel", () -> tunnel.socket().relay(end));
+        return tunnel.roundTripNanos();
+      } catch (IOException e) {
+        tunnel.socket().close();
+        throw e;
+      }
+    }
+  }
+
+  /** Creates a client for authorities that do not change. */
+  public static TunnelClient of(
+      URI headOffice,
+      List<X509Certificate> authorities,
+      ProxySettings proxies,
+      TunnelCredentials credentials) {
+    return new TunnelClient(headOffice, new FixedAuthorities(authorities), proxies, credentials);
+  }
+
+  /** The head office's host and port. */
+  public Endpoint server() {
+    return new Endpoint(url.getHost(), Urls.port(url));
+  }
+
+  public Tunnel to(TunnelTarget target) {
+    return new Route(this, target);
+  }
+
+  /** Returns the tunnels for {@link AgentDialers#orThrough}. */
+  public Function<PortKind, Tunnel> toHeadOfficeAgent() {
+    return port -> to(TunnelTarget.ofHeadOffice(port));
+  }
+
+  /** Returns the dialers for an agent. They fall back to a tunnel if the agent supports that. */
+  public AgentDialers dialersOf(AgentMessage.AgentRegistered agent) {
+    AgentDialers direct = AgentDialers.of(agent);
+    return agent.tunnel().isEmpty()
+        ? direct
+        : direct.orThrough(port -> to(TunnelTarget.ofAgent(agent.name(), port)));
+  }
+
+  /** Opens a tunnel, and closes it again. */
+  public TunnelPath check(TunnelTarget target) throws TunnelException {
+    OpenTunnel tunnel = open(target);
+    tunnel.socket().close();
+    return tunnel.path();
+  }
+
+  /**
+   * Returns why the target cannot be used. Without a proxy, it also probes the path with large
+   * packets. May take a minute.
+   */
+  public Optional<NetworkPathFault> fault(TunnelTarget target) {
+    try {
+      TunnelPath unused = check(target);
+      return pathFault();
+    } catch (TunnelException e) {
+      return Optional.of(e.isAnswered() ? e.fault() : pathFault().orElse(e.fault()));
+    }
+  }
+
+  private Optional<NetworkPathFault> pathFault() {
+    try {
+      // Tunnels try both IP versions, so one is enough.
+      return proxies.proxyFor(url).isPresent()
+          ? Optional.empty()
+          : new NetworkPathProbe(server(), PortKind.API, Optional.of(trust()))
+              .fault()
+              .filter(fault -> fault.cause() != Cause.ONLY_OTHER_IP_VERSION);
+    } catch (IOException reportedByCheck) {
+      return Optional.empty();
+    }
+  }
+
+  /** Opens a tunnel, which the caller must relay or close. */
+  ClientWebSocket connect(TunnelTarget target) throws TunnelException {
+    return open(target).socket();
+  }
+
+  private SSLSocketFactory trust() throws IOException {
+    return FACTORIES.computeIfAbsent(authorities.read(), ClusterSocketFactory::orSystem);
+  }
+
+  private OpenTunnel open(TunnelTarget target) throws TunnelException {
+    Optional<HttpProxy> proxy = Optional.empty();
+    Optional<ClientWebSocket> unfinished = Optional.empty();
+    try {
+      proxy = proxies.proxyFor(url);
+      DialedConnection outer = Dialer.of(url, proxies).openTls(trust(), REACH, TIMEOUT);
+      var path =
+          new TunnelPath(
+              outer.socket().getLocalAddress().getHostAddress(),
+              proxy,
+              !ClusterSocketFactory.endsAtCoordinator((SSLSocket) outer.socket()));
+      var socket = new ClientWebSocket(url.resolve(TunnelRequest.PATH), outer);
+      unfinished = Optional.of(socket);
+      long answerNanos = request(socket, target, proxy.isPresent() || path.endsTlsEarly());
+      unfinished = Optional.empty();
+      // The head office's own agent is close to the coordinator, but far from a branch that dials
+      // back.
+      return new OpenTunnel(
+          socket, path, Math.max(outer.roundTripNanos(), answerNanos / DIAL_BACK_ROUND_TRIPS));
+    } catch (IOException e) {
+      throw e instanceof TunnelException refusal ? refusal : TunnelException.of(server(), proxy, e);
+    } finally {
+      unfinished.ifPresent(ClientWebSocket::close);
+    }
+  }
+
+  /** Answers the challenge, and returns how many nanoseconds the server took to open the tunnel. */
+  private long request(ClientWebSocket socket, TunnelTarget target, boolean heartbeats)
+      throws IOException {
+    Optional<TunnelProof> proof = credentials.prove(socket.readText(TIMEOUT), target);
+    socket.sendText(StrictJson.text(new TunnelRequest(target, proof, heartbeats)));
+    long begin = System.nanoTime();
+    String text = socket.readText(TIMEOUT);
+    long nanos = System.nanoTime() - begin;
+    TunnelAnswer answer =
+        ForwardCompatibleJson.read(text.getBytes(StandardCharsets.UTF_8), TunnelAnswer.class);
+    if (answer.problem().isPresent()) {
+      boolean mustJoin = answer.denied() && proof.filter(TunnelProof::hasCertificate).isPresent();
+      throw new TunnelException(
+          server(),
+          new NetworkPathFault(
+              mustJoin ? Cause.NOT_ADMITTED : Cause.TUNNEL_FAILED,
+              new UntrustedText(answer.problem().get()).text()),
+          null);
+    }
+    return nanos;
+  }
+}

@@ -1,0 +1,158 @@
+package io.sealift.coordinator.tunnel;
+
+import io.sealift.coordinator.account.Authenticator;
+import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.query.ClusterStateReplica;
+import io.sealift.coordinator.state.Region;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.RegionId;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.tunnel.LoopbackSockets;
+import io.sealift.net.tunnel.TunnelClient;
+import io.sealift.net.tunnel.TunnelProof;
+import io.sealift.net.tunnel.TunnelRequest;
+import io.sealift.net.tunnel.TunnelTarget;
+import io.sealift.protocol.view.ViewMessage;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Admits the cluster's sites and users. A site reaches Kafka, the head office's agent, and the
+ * regions that it probes or copies from. An access key reaches only the head office's agent.
+ * Thread-safe.
+ */
+public record ClusterAdmission(
+    ClusterTunnels tunnels,
+    ClusterStateReplica view,
+    LiveAgents agents,
+    Authenticator authenticator,
+    TunnelClient.Authorities authorities,
+    InstantSource clock)
+    implements TunnelAdmission {
+  @Override
+  public TunnelGrant admit(TunnelRequest request, String challenge, String address)
+      throws TunnelRefusedException, IOException {
+    TunnelTarget target = request.target();
+    TunnelProof proof =
+        request
+            .proof()
+            .orElseThrow(() -> new TunnelRefusedException("the request is not signed", true));
+    if (!proof.hasCertificate()) {
+      return admitUser(proof, challenge, target);
+    }
+    SiteIdentity site = SiteIdentity.of(request, challenge, authorities.read(), clock.instant());
+    if (!isMember(site)) {
+      throw new TunnelRefusedException(
+          "it does not know this site, or the region was removed, or this machine was replaced",
+          true);
+    }
+    return site.grant(destination(site.region(), target), () -> isMember(site));
+  }
+
+  private boolean isMember(SiteIdentity site) {
+    return view.read(state -> Region.active(state, site.region()))
+        .map(Region::principal)
+        .equals(Optional.of(site.principal()));
+  }
+
+  private TunnelGrant admitUser(TunnelProof proof, String challenge, TunnelTarget target)
+      throws TunnelRefusedException, IOException {
+    CallerIdentity user =
+        authenticator
+            .identify(proof.signer(), secret -> proof.isSignedWith(secret, challenge, target))
+            .filter(this::isValid)
+            .orElseThrow(
+                () -> new TunnelRefusedException("it does not accept this access key", true));
+    if (!isOfAgent(target.port()) || !target.equals(TunnelTarget.ofHeadOffice(target.port()))) {
+      throw new TunnelRefusedException("an access key reaches only the head office's agent", true);
+    }
+    return new TunnelGrant(
+        LoopbackSockets.CallerKind.USER,
+        user.accessKeyId(),
+        localAgent(target.port()),
+        () -> isValid(user));
+  }
+
+  private boolean isValid(CallerIdentity user) {
+    return !user.hasExpired(clock.instant()) && authenticator.isEnabled(user.accessKeyId());
+  }
+
+  private static boolean isOfAgent(PortKind port) {
+    return port == PortKind.CONTROL || port == PortKind.BLOCK;
+  }
+
+  private TunnelGrant.Destination destination(RegionId caller, TunnelTarget target)
+      throws TunnelRefusedException, IOException {
+    if (target.equals(TunnelTarget.KAFKA)) {
+      int port =
+          tunnels
+              .local()
+              .kafkaPort()
+              .orElseThrow(
+                  () ->
+                      new TunnelRefusedException(
+                          "Kafka does not run beside this coordinator", false));
+      return new TunnelGrant.LocalPort(LoopbackSockets.at(port));
+    }
+    if (!isOfAgent(target.port())) {
+      throw new TunnelRefusedException("there is no such target", false);
+    }
+    if (target.callId().isPresent()) {
+      return new TunnelGrant.WaitingCall(target.callId().get());
+    }
+    return target.agent().isEmpty()
+            || target.agent().equals(tunnels.local().agent().map(LocalTargets.Agent::id))
+        ? localAgent(target.port())
+        : calledAgent(caller, target.agent().get(), target.port());
+  }
+
+  private TunnelGrant.Destination localAgent(PortKind port)
+      throws TunnelRefusedException, IOException {
+    LocalTargets.Agent agent =
+        tunnels
+            .local()
+            .agent()
+            .orElseThrow(
+                () -> new TunnelRefusedException("no agent runs beside this coordinator", false));
+    return new TunnelGrant.LocalPort(
+        LoopbackSockets.ofListener(port == PortKind.BLOCK ? agent.block() : agent.control()));
+  }
+
+  private TunnelGrant.Destination calledAgent(RegionId caller, QualifiedAgentId name, PortKind port)
+      throws TunnelRefusedException {
+    Instant now = clock.instant();
+    RegionId source = name.region();
+    // Without this check, any site could cause traffic on the metered link of any other.
+    if (!source.equals(caller)
+        && !view.read(state -> agents.peers().plan(state, now))
+            .probed()
+            .getOrDefault(caller, Set.of())
+            .contains(source)) {
+      throw new TunnelRefusedException("%s does not copy from %s".formatted(caller, source), false);
+    }
+    String run =
+        agents
+            .find(name)
+            .filter(heard -> heard.isAlive(now) && heard.agent().tunnel().isPresent())
+            .orElseThrow(
+                () ->
+                    new TunnelRefusedException(
+                        "agent %s is not connected to the head office's port"
+                            .formatted(name.agentId()),
+                        false))
+            .agent()
+            .certificateSha256();
+    return new TunnelGrant.CalledAgent(
+        source,
+        callId ->
+            tunnels
+                .sites()
+                .accept(
+                    source,
+                    new ViewMessage.TunnelWanted(run, port == PortKind.BLOCK, caller, callId)));
+  }
+}

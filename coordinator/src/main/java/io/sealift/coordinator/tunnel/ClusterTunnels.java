@@ -1,0 +1,12 @@
+package io.sealift.coordinator.tunnel;
+
+import io.sealift.model.RegionId;
+import io.sealift.protocol.view.ViewMessage;
+import java.util.function.BiConsumer;
+
+/**
+ * What tunnels can reach in this cluster.
+ *
+ * @param sites sends a message to a region's agents
+ */
+public record ClusterTunnels(LocalTargets local, BiConsumer<RegionId, ViewMessage> sites) {}

@@ -1,0 +1,82 @@
+package io.sealift.coordinator.tunnel;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One of a tunnel's two connections. It reads only while the other can write, so a slow receiver
+ * slows its sender, and little data waits in memory. Thread-safe.
+ */
+@SuppressWarnings(
+    "FutureReturnValueIgnored") // A failed write closes the connection, which ends the tunnel.
+class RelayEnd extends ChannelInboundHandlerAdapter {
+  /** How long the last bytes may take, after the other connection has closed. */
+  private static final long LINGER_SECONDS = 60;
+
+  final Channel channel;
+  private volatile @Nullable RelayEnd other;
+
+  RelayEnd(Channel channel) {
+    this.channel = channel;
+  }
+
+  /** Starts to pass this connection's bytes, and its end, to the other. */
+  void relayTo(RelayEnd receiver) {
+    other = receiver;
+    channel.closeFuture().addListener(closed -> receiver.finish());
+    channel.config().setAutoRead(true);
+  }
+
+  void send(ByteBuf bytes) {
+    channel.writeAndFlush(bytes);
+  }
+
+  /** Closes the connection when its remaining bytes are sent. */
+  final void finish() {
+    other = null;
+    if (channel.isOpen()) {
+      var deadline = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
+      channel.closeFuture().addListener(closed -> deadline.cancel(false));
+      channel.config().setAutoRead(true);
+      sendEnd();
+    }
+  }
+
+  void sendEnd() {
+    channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+  }
+
+  void abort() {
+    channel.close();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    RelayEnd receiver = other;
+    if (receiver == null) {
+      ((ByteBuf) bytes).release();
+    } else {
+      receiver.send((ByteBuf) bytes);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    RelayEnd sender = other;
+    if (sender != null) {
+      sender.channel.config().setAutoRead(channel.isWritable());
+    }
+  }
+
+  // Resets and malformed frames are the peer's doing, so they must not fill the log.
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    abort();
+  }
+}

@@ -1,0 +1,39 @@
+package io.sealift.coordinator.tunnel;
+
+import io.sealift.model.RegionId;
+import io.sealift.net.tunnel.LoopbackSockets;
+import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The permission for one tunnel.
+ *
+ * @param caller a site's region, or the id of an access key
+ * @param isValid whether the caller is still admitted; may block
+ */
+public record TunnelGrant(
+    LoopbackSockets.CallerKind kind,
+    String caller,
+    Destination destination,
+    BooleanSupplier isValid) {
+  /** Where the tunnel leads. */
+  public sealed interface Destination {}
+
+  /** A listener on this machine. */
+  public record LocalPort(InetSocketAddress address) implements Destination {}
+
+  /**
+   * An agent that must dial back.
+   *
+   * @param call sends it the id of the call; may block
+   */
+  public record CalledAgent(RegionId region, Consumer<String> call) implements Destination {}
+
+  /** The tunnel that waits for this agent to dial back. */
+  public record WaitingCall(String callId) implements Destination {}
+
+  String sourceAddress() {
+    return LoopbackSockets.addressOf(kind, caller);
+  }
+}

@@ -1,0 +1,80 @@
+package io.sealift.coordinator.tunnel;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.sealift.net.server.FairShareLimiter;
+import io.sealift.net.tunnel.LoopbackSockets;
+import io.sealift.runtime.telemetry.ApiMetricNames;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits open tunnels. Kafka, copies and users each have their own pool, so that blocks cannot
+ * crowd out tasks, and users cannot crowd out sites. Thread-safe.
+ */
+final class TunnelLimits {
+  /**
+   * One caller's tunnels in a pool. An agent needs about 11 for Kafka, and up to 32 for each
+   * source.
+   */
+  static final int PER_CALLER = 200;
+
+  /** How often a site may make another dial back. Each call costs the other about 5 kB. */
+  static final int CALLS_PER_MINUTE = 300;
+
+  /** The sizes allow 300 sites. A tunnel to a stalled receiver holds about 100 KiB. */
+  private enum Pool {
+    KAFKA(4_096),
+    COPIES(2_048),
+    USERS(512);
+
+    private final int size;
+
+    Pool(int size) {
+      this.size = size;
+    }
+  }
+
+  private final Map<Pool, FairShareLimiter<String>> pools = new EnumMap<>(Pool.class);
+  private final Cache<List<String>, AtomicInteger> calls =
+      Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).executor(Runnable::run).build();
+
+  TunnelLimits(MeterRegistry meters) {
+    for (Pool pool : Pool.values()) {
+      var slots = new FairShareLimiter<String>(pool.size, PER_CALLER);
+      pools.put(pool, slots);
+      meters.gauge(
+          ApiMetricNames.TUNNELS,
+          Tags.of("kind", pool.name().toLowerCase(Locale.ROOT)),
+          slots,
+          own -> pool.size - own.available());
+    }
+  }
+
+  /**
+   * Takes a slot, and returns the action that frees it. Returns empty if the caller has its share.
+   */
+  Optional<Runnable> acquire(TunnelGrant grant, boolean isKafka) {
+    if (grant.destination() instanceof TunnelGrant.CalledAgent agent
+        && calls
+                .get(List.of(grant.caller(), agent.region().value()), any -> new AtomicInteger())
+                .incrementAndGet()
+            > CALLS_PER_MINUTE) {
+      return Optional.empty();
+    }
+    Pool ofBlocks = grant.kind() == LoopbackSockets.CallerKind.SITE ? Pool.COPIES : Pool.USERS;
+    FairShareLimiter<String> slots =
+        Objects.requireNonNull(pools.get(isKafka ? Pool.KAFKA : ofBlocks));
+    return slots.tryAcquire(grant.caller())
+        ? Optional.of(() -> slots.release(grant.caller()))
+        : Optional.empty();
+  }
+}

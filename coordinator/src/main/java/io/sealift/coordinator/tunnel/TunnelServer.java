@@ -1,0 +1,231 @@
+package io.sealift.coordinator.tunnel;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.sealift.net.http.ClientWebSocket;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.tunnel.LoopbackSockets;
+import io.sealift.net.tunnel.TunnelRequest;
+import io.sealift.net.tunnel.TunnelTarget;
+import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves {@link TunnelRequest#PATH}. It connects to a target only after the caller is admitted.
+ * Until then, and for the anonymous tunnel to the API, the connection has a stranger's limits from
+ * {@link ConnectionGuard}. Thread-safe.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Listeners handle each outcome.
+public final class TunnelServer {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TunnelServer.class);
+  private static final long DIAL_BACK_SECONDS = 12;
+  private static final int MAX_ORIGINS = 10_000;
+
+  private record Call(String region, String id) {}
+
+  private final TunnelAdmission admission;
+  private final TunnelLimits limits;
+  private final Map<Call, WebSocketEnd> waiting = new ConcurrentHashMap<>();
+
+  // The real address behind the source address of each tunnel to the API.
+  private final Cache<String, String> origins =
+      Caffeine.newBuilder().maximumSize(MAX_ORIGINS).executor(Runnable::run).build();
+
+  public TunnelServer(TunnelAdmission admission, MeterRegistry meters) {
+    this.admission = admission;
+    this.limits = new TunnelLimits(meters);
+  }
+
+  public boolean serves(HttpServerRequest request) {
+    return TunnelRequest.PATH.equals(request.uri());
+  }
+
+  /** Returns the IP address of a request's sender, even if the request came through a tunnel. */
+  public String originOf(HttpServerRequest request) {
+    String peer = request.remoteAddress().hostAddress();
+    return origins.asMap().getOrDefault(peer, peer);
+  }
+
+  /** Handles a request for a tunnel. Call it on the request's event loop. */
+  public void handle(HttpServerRequest request) {
+    var caller = new WebSocketEnd(ConnectionGuard.connectionOf(request));
+    InetAddress peer = ((InetSocketAddress) caller.channel.remoteAddress()).getAddress();
+    // A nested tunnel would get a new address with a new budget. An Origin means that a web page
+    // calls.
+    if (!isUpgrade(request)
+        || LoopbackSockets.isOfCaller(peer)
+        || request.headers().contains("Origin")) {
+      request
+          .response()
+          .setStatusCode(400)
+          .putHeader("Connection", "close")
+          .end("This path needs a WebSocket from Sealift.\n");
+      caller.guarded.closeSoon();
+      return;
+    }
+    Context context = Vertx.currentContext();
+    String challenge = UUID.randomUUID().toString();
+    caller.guarded.awaitBody();
+    caller.request.thenAccept(text -> admit(context, caller, text, challenge, peer));
+    caller.upgrade(request, challenge);
+  }
+
+  private static boolean isUpgrade(HttpServerRequest request) {
+    return request.method().name().equals("GET")
+        && "websocket".equalsIgnoreCase(request.getHeader("Upgrade"))
+        && "13".equals(request.getHeader("Sec-WebSocket-Version"))
+        && String.valueOf(request.getHeader("Sec-WebSocket-Key")).matches("[A-Za-z0-9+/]{22}==");
+  }
+
+  private void admit(
+      Context context, WebSocketEnd caller, String text, String challenge, InetAddress peer) {
+    TunnelRequest request;
+    try {
+      request =
+          ForwardCompatibleJson.read(text.getBytes(StandardCharsets.UTF_8), TunnelRequest.class);
+    } catch (IOException e) {
+      caller.refuse("the request is malformed", false);
+      return;
+    }
+    caller.guarded.requestReceived();
+    if (request.target().equals(TunnelTarget.API)) {
+      caller.watch(request.heartbeats(), () -> {});
+      connectToApi(caller, peer);
+      return;
+    }
+    context
+        .executeBlocking(() -> admission.admit(request, challenge, peer.getHostAddress()), false)
+        .onSuccess(grant -> open(context, caller, request, grant))
+        .onFailure(failure -> refuse(caller, failure));
+  }
+
+  private static void refuse(WebSocketEnd caller, Throwable failure) {
+    if (failure instanceof TunnelRefusedException refusal) {
+      caller.refuse(String.valueOf(refusal.getMessage()), refusal.isDenial());
+    } else {
+      LOGGER.atWarn().addKeyValue("reason", failure.toString()).log("cannot check a tunnel");
+      caller.refuse("the coordinator cannot check the request; see its log", false);
+    }
+  }
+
+  private void connectToApi(WebSocketEnd caller, InetAddress peer) {
+    String source =
+        LoopbackSockets.addressOf(LoopbackSockets.CallerKind.STRANGER, caller.guarded.client());
+    origins.put(source, peer.getHostAddress());
+    var api = (InetSocketAddress) caller.channel.localAddress();
+    connect(
+        caller,
+        api.getAddress() instanceof Inet4Address ? api : LoopbackSockets.at(api.getPort()),
+        source,
+        "API");
+  }
+
+  private void open(
+      Context context, WebSocketEnd caller, TunnelRequest request, TunnelGrant grant) {
+    boolean isKafka = request.target().equals(TunnelTarget.KAFKA);
+    caller.watch(
+        request.heartbeats(),
+        () ->
+            context
+                .executeBlocking(grant.isValid()::getAsBoolean, false)
+                .onSuccess(
+                    isValid -> {
+                      if (!isValid) {
+                        caller.abort();
+                      }
+                    }));
+    if (grant.destination() instanceof TunnelGrant.WaitingCall answered) {
+      answer(caller, new Call(grant.caller(), answered.callId()));
+      return;
+    }
+    Optional<Runnable> release = limits.acquire(grant, isKafka);
+    if (release.isEmpty()) {
+      caller.refuse(grant.caller() + " opens too many tunnels", false);
+      return;
+    }
+    caller.channel.closeFuture().addListener(closed -> release.get().run());
+    caller.guarded.release();
+    if (grant.destination() instanceof TunnelGrant.LocalPort port) {
+      connect(caller, port.address(), grant.sourceAddress(), isKafka ? "Kafka" : "agent");
+    } else {
+      call(context, caller, (TunnelGrant.CalledAgent) grant.destination());
+    }
+  }
+
+  private void call(Context context, WebSocketEnd caller, TunnelGrant.CalledAgent agent) {
+    Call call = new Call(agent.region().value(), UUID.randomUUID().toString());
+    waiting.put(call, caller);
+    caller
+        .channel
+        .eventLoop()
+        .schedule(
+            () -> {
+              if (waiting.remove(call) != null) {
+                caller.refuse(agent.region() + " does not dial back", false);
+              }
+            },
+            DIAL_BACK_SECONDS,
+            TimeUnit.SECONDS);
+    context.executeBlocking(Executors.callable(() -> agent.call().accept(call.id())), false);
+  }
+
+  // An answer needs no slot, because the waiting tunnel has one.
+  private void answer(WebSocketEnd agent, Call call) {
+    WebSocketEnd caller = waiting.remove(call);
+    if (caller == null) {
+      agent.refuse("nobody waits for this tunnel", false);
+    } else {
+      agent.guarded.release();
+      agent.join(caller);
+    }
+  }
+
+  private static void connect(
+      WebSocketEnd caller, InetSocketAddress port, String source, String name) {
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(caller.channel.eventLoop())
+            .channel(caller.channel.getClass())
+            .handler(new ChannelInboundHandlerAdapter())
+            .option(ChannelOption.AUTO_READ, false)
+            // Keep reading after a failed write: an agent may refuse an upload before its end.
+            .option(ChannelOption.AUTO_CLOSE, false)
+            .option(ChannelOption.SO_RCVBUF, LoopbackSockets.BUFFER_BYTES)
+            .option(ChannelOption.SO_SNDBUF, LoopbackSockets.BUFFER_BYTES)
+            .option(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new FixedRecvByteBufAllocator(ClientWebSocket.MESSAGE_BYTES))
+            .connect(port, LoopbackSockets.sourceFor(port, source));
+    connecting.addListener(
+        done -> {
+          if (done.isSuccess()) {
+            RelayEnd target = new RelayEnd(connecting.channel());
+            target.channel.pipeline().addLast(target);
+            caller.join(target);
+          } else {
+            caller.refuse("the head office's %s is not running".formatted(name), false);
+          }
+        });
+  }
+}

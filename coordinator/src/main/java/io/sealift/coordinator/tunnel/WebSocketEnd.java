@@ -1,0 +1,179 @@
+package io.sealift.coordinator.tunnel;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.util.ReferenceCountUtil;
+import io.sealift.net.http.ClientWebSocket;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.tunnel.TunnelAnswer;
+import io.sealift.net.tunnel.TunnelRequest;
+import io.sealift.protocol.message.StrictJson;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The caller's connection of a tunnel. It uses Netty's WebSockets directly, because Vert.x queues
+ * many messages for a slow receiver, and would apply the API's idle timeout. Thread-safe.
+ */
+@SuppressWarnings(
+    "FutureReturnValueIgnored") // A failed write closes the connection, which ends the tunnel.
+final class WebSocketEnd extends RelayEnd {
+  private static final int TICK_SECONDS = 2;
+  private static final int CHECK_SECONDS = 10;
+
+  /** Below the 25 s of TCP keep-alive, so that a tunnel does not pay for both. */
+  private static final int HEARTBEAT_SECONDS = 24;
+
+  /** A tunnel is closed if its caller has read nothing for this long. */
+  private static final int STALL_SECONDS = 120;
+
+  /**
+   * Longer than the idle timeouts of Kafka and agents. It ends tunnels whose two sides are both
+   * gone.
+   */
+  private static final int IDLE_SECONDS = 900;
+
+  final ConnectionGuard.GuardedConnection guarded;
+  final CompletableFuture<String> request = new CompletableFuture<>();
+  private final AtomicInteger idleSeconds = new AtomicInteger();
+  private volatile boolean isOpen;
+
+  WebSocketEnd(ConnectionGuard.GuardedConnection guarded) {
+    super(guarded.channel());
+    this.guarded = guarded;
+  }
+
+  /**
+   * Takes the connection from Vert.x, completes the handshake of RFC 6455, and sends the challenge.
+   */
+  void upgrade(HttpServerRequest head, String challenge) {
+    var upgrade =
+        new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, TunnelRequest.PATH);
+    upgrade
+        .headers()
+        .set("Connection", "Upgrade")
+        .set("Upgrade", "websocket")
+        .set("Sec-WebSocket-Key", head.getHeader("Sec-WebSocket-Key"));
+    ChannelPipeline pipeline = channel.pipeline();
+    while (!(pipeline.last() instanceof HttpResponseEncoder
+        || pipeline.last() instanceof HttpRequestDecoder)) {
+      pipeline.removeLast();
+    }
+    pipeline.addLast(new WebSocketFrameAggregator(ClientWebSocket.MESSAGE_BYTES), this);
+    new WebSocketServerHandshaker13(TunnelRequest.PATH, null, false, ClientWebSocket.MESSAGE_BYTES)
+        .handshake(channel, upgrade)
+        .addListener(sent -> channel.writeAndFlush(new TextWebSocketFrame(challenge)));
+    upgrade.release();
+    pipeline.remove(HttpRequestDecoder.class);
+    channel.config().setAutoRead(true);
+  }
+
+  /**
+   * Starts the timers of an admitted tunnel.
+   *
+   * @param check runs on the event loop every ten seconds
+   */
+  void watch(boolean heartbeats, Runnable check) {
+    var ticks =
+        channel
+            .eventLoop()
+            .scheduleWithFixedDelay(
+                () -> tick(heartbeats), TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
+    var checks =
+        channel
+            .eventLoop()
+            .scheduleWithFixedDelay(check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+    channel
+        .closeFuture()
+        .addListener(
+            closed -> {
+              ticks.cancel(false);
+              checks.cancel(false);
+            });
+  }
+
+  private void tick(boolean heartbeats) {
+    int idle = idleSeconds.addAndGet(TICK_SECONDS);
+    if (idle > (channel.isWritable() ? IDLE_SECONDS : STALL_SECONDS)) {
+      abort();
+    } else if (heartbeats && idle % HEARTBEAT_SECONDS == 0) {
+      // A pong needs no answer (RFC 6455, section 5.5.3), so it costs less than a ping.
+      channel.writeAndFlush(new PongWebSocketFrame());
+    }
+  }
+
+  /** Joins the two connections, and tells each caller that its tunnel is open. */
+  void join(RelayEnd other) {
+    relayTo(other);
+    other.relayTo(this);
+  }
+
+  @Override
+  void relayTo(RelayEnd receiver) {
+    isOpen = true;
+    answer(new TunnelAnswer(Optional.empty(), false));
+    super.relayTo(receiver);
+  }
+
+  void refuse(String problem, boolean isDenial) {
+    answer(new TunnelAnswer(Optional.of(problem), isDenial));
+    guarded.closeSoon();
+  }
+
+  private void answer(TunnelAnswer answer) {
+    channel.writeAndFlush(new TextWebSocketFrame(StrictJson.text(answer)));
+  }
+
+  @Override
+  void send(ByteBuf bytes) {
+    idleSeconds.set(0);
+    channel.writeAndFlush(new BinaryWebSocketFrame(bytes));
+  }
+
+  // The caller closes the connection. If we did while it still sends, a reset could destroy our
+  // last bytes.
+  @Override
+  void sendEnd() {
+    channel.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
+  }
+
+  @Override
+  void abort() {
+    guarded.abort();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (isOpen && message instanceof BinaryWebSocketFrame data) {
+      idleSeconds.set(0);
+      super.channelRead(context, data.content().retain());
+    } else if (isOpen && message instanceof PingWebSocketFrame ping && channel.isWritable()) {
+      channel.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
+    } else if (message instanceof TextWebSocketFrame text && !request.isDone()) {
+      request.complete(text.text());
+    } else if (message instanceof CloseWebSocketFrame
+        || (message instanceof WebSocketFrame && !isOpen)) {
+      sendEnd();
+      abort();
+    }
+    ReferenceCountUtil.release(message);
+  }
+}
