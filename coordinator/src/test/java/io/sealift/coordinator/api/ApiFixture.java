@@ -73,6 +73,8 @@ final class ApiFixture implements AutoCloseable {
   static final AccessKey VIEWER_KEY = new AccessKey("ak-viewer", "viewers-secret");
   static final AccessKey ADMIN_KEY = new AccessKey("ak-admin", "admins-secret");
   static final AccessKey DISABLED_KEY = new AccessKey("ak-disabled", "disabled-secret");
+  private static final ClusterTunnels NO_TUNNELS =
+      new ClusterTunnels(LocalTargets.NONE, (region, message) -> {});
 
   record Reply(int status, Map<String, List<String>> headers, String text) {
     JsonNode json() {
@@ -154,15 +156,25 @@ final class ApiFixture implements AutoCloseable {
         directory,
         settings,
         refusals,
-        TestPolicies.defaults(Set.of(FakeJournal.EAST, FakeJournal.WEST)));
+        TestPolicies.defaults(Set.of(FakeJournal.EAST, FakeJournal.WEST)),
+        NO_TUNNELS);
   }
 
   ApiFixture(Path directory, EnginePolicy policy) throws IOException, InterruptedException {
-    this(directory, ApiSettings.listeningOn("127.0.0.1", 0), noRefusalLimit(), policy);
+    this(directory, ApiSettings.listeningOn("127.0.0.1", 0), noRefusalLimit(), policy, NO_TUNNELS);
+  }
+
+  ApiFixture(Path directory, ApiSettings settings, EnginePolicy policy, ClusterTunnels tunnels)
+      throws IOException, InterruptedException {
+    this(directory, settings, noRefusalLimit(), policy, tunnels);
   }
 
   private ApiFixture(
-      Path directory, ApiSettings settings, AuthFailureLimiter refusals, EnginePolicy policy)
+      Path directory,
+      ApiSettings settings,
+      AuthFailureLimiter refusals,
+      EnginePolicy policy,
+      ClusterTunnels tunnels)
       throws IOException, InterruptedException {
     certificates =
         new ClusterCertificates(
@@ -209,7 +221,7 @@ final class ApiFixture implements AutoCloseable {
                 backups,
                 new RandomIdSource(),
                 new ManualRuntime(() -> now),
-                new ClusterTunnels(LocalTargets.NONE, (region, message) -> {})),
+                tunnels),
             telemetry);
     port = server.start();
     metricsPort = server.startMetrics("127.0.0.1", 0);

@@ -1,0 +1,61 @@
+package io.sealift.coordinator.tunnel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.model.RegionId;
+import io.sealift.net.tunnel.LoopbackSockets;
+import io.sealift.net.tunnel.LoopbackSockets.CallerKind;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class TunnelLimitsTest {
+  private final TunnelLimits limits = new TunnelLimits(new SimpleMeterRegistry());
+
+  private static TunnelGrant grant(CallerKind kind, String caller) {
+    return new TunnelGrant(
+        kind, caller, new TunnelGrant.LocalPort(LoopbackSockets.at(1)), () -> true);
+  }
+
+  private List<Runnable> takeAll(TunnelGrant grant) {
+    return Stream.generate(() -> limits.acquire(grant, false))
+        .limit(10_000)
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  @Test
+  void aSiteAtItsLimitKeepsKafkaAndLeavesRoomForOthers() {
+    TunnelGrant shop = grant(CallerKind.SITE, "shop");
+    List<Runnable> taken = takeAll(shop);
+    assertThat(taken).hasSize(TunnelLimits.PER_CALLER);
+    assertThat(limits.acquire(shop, true)).isPresent();
+    assertThat(takeAll(grant(CallerKind.SITE, "other"))).hasSize(TunnelLimits.PER_CALLER);
+    taken.get(0).run();
+    assertThat(takeAll(shop)).hasSize(1);
+  }
+
+  @Test
+  void usersCannotCrowdOutSites() {
+    IntStream.range(0, 30).forEach(number -> takeAll(grant(CallerKind.USER, "ak-" + number)));
+    assertThat(takeAll(grant(CallerKind.SITE, "shop"))).hasSize(TunnelLimits.PER_CALLER);
+  }
+
+  @Test
+  void aSiteCannotMakeAnotherDialBackWithoutEnd() {
+    var call =
+        new TunnelGrant(
+            CallerKind.SITE,
+            "shop",
+            new TunnelGrant.CalledAgent(new RegionId("metered"), id -> {}),
+            () -> true);
+    for (int i = 0; i < TunnelLimits.CALLS_PER_MINUTE; i++) {
+      limits.acquire(call, false).orElseThrow().run();
+    }
+    assertThat(limits.acquire(call, false)).isEmpty();
+    assertThat(limits.acquire(grant(CallerKind.SITE, "shop"), false)).isPresent();
+  }
+}
