@@ -11,6 +11,7 @@ import io.sealift.coordinator.rules.CopyRequestValidator.DryRunResult;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
@@ -26,7 +27,6 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CopyRequest;
@@ -186,8 +186,8 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
   private Optional<String> unprobedLink(RegionId source, RegionId target) {
     Instant now = clock.instant();
     return agents.links().between(source, target, now).isEmpty()
-            && agents.links().expected(source, target, now) == LinkState.CLOSED
-        ? Optional.of("may wait: other regions cannot reach the ports of " + source)
+            && agents.links().expected(source, target, now) == Reachability.CLOSED
+        ? Optional.of("may wait: no region reaches %s directly".formatted(source))
         : Optional.empty();
   }
 

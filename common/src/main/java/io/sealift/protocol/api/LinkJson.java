@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param problem why the link is closed
  * @param bytesPerSecond the last measured receive rate of one target agent, under the rate limits
  *     that applied at the time
+ * @param tunnel true if the link works only through the head office's port
  */
 public record LinkJson(
     RegionId source,
@@ -19,7 +20,8 @@ public record LinkJson(
     Optional<OpenEnum<Endpoint>> address,
     Optional<String> problem,
     Optional<Long> roundTripMicros,
-    Optional<Long> bytesPerSecond) {
+    Optional<Long> bytesPerSecond,
+    Optional<Boolean> tunnel) {
   /**
    * The result of the link's last probe. {@code UNKNOWN} means that both regions have agents, but
    * no probe has finished yet.

@@ -3,6 +3,7 @@ package io.sealift.coordinator.problem;
 import io.sealift.coordinator.certificate.CertificateInUse;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.progress.LinkProbeResults;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.SiteContacts;
 import io.sealift.coordinator.query.RegionReader;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the problems of links, restores, certificates and clocks. Only administrators see them,
@@ -105,7 +107,7 @@ final class ClusterChecks {
                             "The head office is cut off from its sites")
                         .detail(
                             "They fell silent together, so check the head office's link, and its"
-                                + " firewall for Kafka's port. Hosts still read at their sites.")
+                                + " firewall. Hosts still read at their sites.")
                         .since(since)
                         .causedBy(ProblemFinding::cutsOffAll)
                         .shownTo(caller -> true)));
@@ -257,8 +259,7 @@ final class ClusterChecks {
     }
     waiting.forEach(
         (link, owners) ->
-            found.add(
-                closedLink(link, owners, regions.agents().links().isOpen(link.source(), now))));
+            found.add(advise(closedLink(link, owners), link, regions.agents().links(), now)));
     waiting.keySet().stream()
         .collect(Collectors.groupingBy(ClosedLink::source, TreeMap::new, Collectors.toList()))
         .values()
@@ -297,38 +298,56 @@ final class ClusterChecks {
                                 owners.getOrDefault(link, Set.of()).contains(caller.account())));
   }
 
-  /**
-   * Creates the problem for a link on which the target cannot reach the source. Suggests a hub only
-   * if some region can reach the source.
-   */
-  private static ProblemFinding closedLink(
-      ClosedLink link, Set<AccountId> owners, boolean isReached) {
-    String message =
-        "Copies wait, because %s. Open that port or repair the path, or %s."
-            .formatted(
-                link.why(),
-                isReached ? "cancel them and copy through a hub" : "export the image there");
+  private static ProblemFinding closedLink(ClosedLink link, Set<AccountId> owners) {
     return new ProblemFinding(
             ProblemCode.LINK_CLOSED,
             link.source() + "/" + link.target(),
             "%s cannot reach %s".formatted(link.target(), link.source()))
-        .detail(message)
         .causedBy(
             RootCauseAnalysis.in(link.source(), ProblemCode.NO_AGENT, ProblemCode.SOURCE_CLOSED)
                 .or(RootCauseAnalysis.in(link.target(), ProblemCode.NO_AGENT)))
         .in(link.target())
-        .remedy(
-            isReached
-                ? Remedy.of(
-                    "to choose a hub for new copies", "region set", link.target(), "--via", "HUB")
-                : Remedy.of(
+        .shownTo(caller -> owners.contains(caller.account()) && caller.covers(link.target()));
+  }
+
+  /** Adds the way out of a closed link. Suggests a hub only if some region can reach the source. */
+  private static ProblemFinding advise(
+      ProblemFinding finding, ClosedLink link, LinkProbeResults links, Instant now) {
+    String cause = "Copies wait, because %s. ".formatted(link.why());
+    List<RegionId> withoutTunnel =
+        Stream.of(link.source(), link.target()).filter(end -> !links.hasTunnel(end)).toList();
+    if (withoutTunnel.isEmpty()) {
+      return finding
+          .detail(cause + "They need no other port.")
+          .remedy(Remedy.of("to check the path, run at both sites", "doctor"));
+    }
+    String byHand =
+        "run 'sealift image export NAME:VERSION --region %1$s --output FILE' at %1$s"
+            .formatted(link.source());
+    String repair =
+        links.hasAnyTunnel()
+            ? "To use the head office's port, upgrade Sealift at %s, and repeat 'sealift join URL' there. Or "
+                .formatted(
+                    withoutTunnel.stream()
+                        .map(RegionId::value)
+                        .collect(Collectors.joining(" and ")))
+            : "Open that port or repair the path, or ";
+    return links.isOpen(link.source(), now)
+        ? finding
+            .detail(cause + repair + "cancel the copies and use a hub.")
+            .remedy(
+                Remedy.of(
+                    "to choose a hub for new copies", "region set", link.target(), "--via", "HUB"))
+        : finding
+            .detail(cause + repair + byHand + ".")
+            .remedy(
+                Remedy.of(
                     "to bring an exported file",
                     "image import",
                     "FILE",
                     "--name",
                     "NAME:VERSION",
                     "--region",
-                    link.target()))
-        .shownTo(caller -> owners.contains(caller.account()) && caller.covers(link.target()));
+                    link.target()));
   }
 }

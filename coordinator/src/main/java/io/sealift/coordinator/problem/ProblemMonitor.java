@@ -7,9 +7,9 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.IncrementalRuleScanner;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.runtime.schedule.RoleRuntime;
@@ -114,7 +114,8 @@ public final class ProblemMonitor implements AutoCloseable {
               new ImageChecks(
                   state,
                   (source, target) ->
-                      regions.agents().links().expected(source, target, now) == LinkState.CLOSED);
+                      regions.agents().links().expected(source, target, now)
+                          == Reachability.CLOSED);
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
           var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);

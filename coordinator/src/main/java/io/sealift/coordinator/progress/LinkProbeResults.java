@@ -2,8 +2,8 @@ package io.sealift.coordinator.progress;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.sealift.coordinator.rules.ProbeTable;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.LinkProbeResult;
 import java.time.Instant;
@@ -25,11 +25,13 @@ public final class LinkProbeResults {
   }
 
   /**
-   * Records the results of the connectivity probes that an agent reports. Ignores other messages.
+   * Records the probes that an agent reports, and whether it has a tunnel. Ignores other messages.
    */
   public synchronized void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.LinksProbed probed) {
       probes.put(probed);
+    } else if (message instanceof AgentMessage.AgentRegistered agent) {
+      probes.registered(agent);
     }
   }
 
@@ -50,7 +52,7 @@ public final class LinkProbeResults {
   }
 
   /** Predicts whether the target reaches the source; see {@link ProbeTable#expected}. */
-  public synchronized LinkState expected(RegionId source, RegionId target, Instant now) {
+  public synchronized Reachability expected(RegionId source, RegionId target, Instant now) {
     return probes.expected(source, target, (by, probe) -> isValid(by, probe, now));
   }
 
@@ -72,16 +74,37 @@ public final class LinkProbeResults {
                     .problem()
                     .map(
                         problem ->
-                            "%s cannot reach %s at %s (%s)"
-                                .formatted(target, source, probe.address(), problem.by(target))));
+                            "%s cannot reach %s %s (%s)"
+                                .formatted(
+                                    target,
+                                    source,
+                                    hasTunnel(source) && hasTunnel(target)
+                                        ? "through the head office's port"
+                                        : "at " + probe.address(),
+                                    problem.by(target))));
   }
 
   /**
-   * Whether the region seems reachable: it has a live agent, and either no region has probed it yet
-   * or at least one probe has succeeded.
+   * Whether users seem to reach an agent of the region. The head office relays no branch for them.
    */
-  public synchronized boolean isOpen(RegionId source, Instant now) {
+  public boolean isOpen(RegionId source, Instant now) {
+    return ofSource(source, now).seemsOpen();
+  }
+
+  /** Predicts how an unknown site reaches the region. */
+  public synchronized Reachability ofSource(RegionId source, Instant now) {
     return agents.isAlive(source, now)
-        && probes.ofSource(source, (by, probe) -> isValid(by, probe, now)) != LinkState.CLOSED;
+        ? probes.ofSource(source, true, (by, probe) -> isValid(by, probe, now))
+        : Reachability.CLOSED;
+  }
+
+  /** Whether the region's agent can use the head office's port, which an agent of 0.1.0 cannot. */
+  public synchronized boolean hasTunnel(RegionId region) {
+    return probes.hasTunnel(region);
+  }
+
+  /** False in a cluster that was not set up with {@code server init} and {@code join}. */
+  public boolean hasAnyTunnel() {
+    return agents.all().stream().anyMatch(agent -> agent.tunnel().isPresent());
   }
 }

@@ -180,7 +180,8 @@ public final class RegionJsonMapper {
         probe.map(LinkProbeResult::address).map(OpenEnum::of),
         probe.flatMap(LinkProbeResult::problem).map(why -> why.by(target)),
         open.map(LinkProbeResult::roundTripMicros),
-        open.flatMap(LinkProbeResult::bytesPerSecond));
+        open.flatMap(LinkProbeResult::bytesPerSecond),
+        open.flatMap(LinkProbeResult::tunnel));
   }
 
   static ScrubJson scrub(ClusterState state, RegionId region) {

@@ -18,6 +18,7 @@ import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -268,10 +269,10 @@ public record ImageReference(
 
   /**
    * Returns the best image of the referenced version in any region. Prefers, in this order: a
-   * usable image, a region with a running agent, a region with reachable ports, and the oldest
+   * usable image, a region with a running agent, an open region, a relayed one, and the oldest
    * image.
    */
-  public Image anywhere(Predicate<RegionId> hasAgent, Predicate<RegionId> isOpen) {
+  public Image anywhere(Predicate<RegionId> hasAgent, Function<RegionId, Reachability> links) {
     return image.orElseGet(
         () ->
             named
@@ -279,7 +280,7 @@ public record ImageReference(
                 .min(
                     Comparator.<Image, Boolean>comparing(found -> !named.isUsable(found))
                         .thenComparing(found -> !hasAgent.test(found.region()))
-                        .thenComparing(found -> !isOpen.test(found.region()))
+                        .thenComparing(found -> links.apply(found.region()).rank())
                         .thenComparing(found -> !found.isFinished())
                         .thenComparing(found -> found.source().isPresent())
                         .thenComparing(Image::createdAt)

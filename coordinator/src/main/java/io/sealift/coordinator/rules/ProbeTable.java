@@ -1,9 +1,10 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.LinkProbeResult;
+import io.sealift.protocol.message.TunnelAccess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.function.BiPredicate;
 public final class ProbeTable {
   private final Map<RegionId, List<LinkProbeResult>> byTarget = new HashMap<>();
   private final Map<RegionId, Map<RegionId, LinkProbeResult>> bySource = new HashMap<>();
+  private final Map<RegionId, Optional<TunnelAccess>> tunnels = new HashMap<>();
 
   /** Replaces all probes that the reporting region has made. */
   public void put(AgentMessage.LinksProbed report) {
@@ -49,31 +51,74 @@ public final class ProbeTable {
    *
    * @param counts whether a probe by the given region is still valid
    */
-  public LinkState expected(
+  public Reachability expected(
       RegionId source, RegionId target, BiPredicate<RegionId, LinkProbeResult> counts) {
     if (source.equals(target)) {
-      return LinkState.OPEN;
+      return Reachability.OPEN;
     }
-    return between(source, target)
-        .filter(probe -> counts.test(target, probe))
-        .map(probe -> probe.problem().isEmpty() ? LinkState.OPEN : LinkState.CLOSED)
-        .orElseGet(() -> ofSource(source, counts));
+    Optional<LinkProbeResult> own =
+        between(source, target).filter(probe -> counts.test(target, probe));
+    if (own.isEmpty()) {
+      return ofSource(source, hasTunnel(target), counts);
+    }
+    if (own.get().problem().isPresent()) {
+      return hasTunnel(target) && isHeadOffice(source)
+          ? Reachability.INTERRUPTED
+          : Reachability.CLOSED;
+    }
+    return isDirect(own.get()) ? Reachability.OPEN : throughTunnel(source);
   }
 
   /**
-   * Returns {@code OPEN} if any region reaches the source, and {@code CLOSED} if all that tried
-   * have failed.
+   * Predicts how a caller without a probe of its own reaches the source. A branch that has a tunnel
+   * counts as relayed until a probe finds its ports open, because most branches are behind NAT.
    */
-  public LinkState ofSource(RegionId source, BiPredicate<RegionId, LinkProbeResult> counts) {
-    LinkState found = LinkState.UNKNOWN;
+  public Reachability ofSource(
+      RegionId source, boolean callerHasTunnel, BiPredicate<RegionId, LinkProbeResult> counts) {
+    if (callerHasTunnel && isHeadOffice(source)) {
+      return Reachability.OPEN;
+    }
+    Reachability direct = Reachability.UNKNOWN;
     for (var probe : bySource.getOrDefault(source, Map.of()).entrySet()) {
       if (counts.test(probe.getKey(), probe.getValue())) {
-        if (probe.getValue().problem().isEmpty()) {
-          return LinkState.OPEN;
+        if (isDirect(probe.getValue())) {
+          return Reachability.OPEN;
         }
-        found = LinkState.CLOSED;
+        direct = Reachability.CLOSED;
       }
     }
-    return found;
+    return callerHasTunnel && (hasTunnel(source) || !tunnels.containsKey(source))
+        ? throughTunnel(source)
+        : direct;
+  }
+
+  /**
+   * Records whether the agent's region can use tunnels. This stays known while the agent is absent.
+   */
+  public void registered(AgentRegistered agent) {
+    tunnels.put(agent.region(), agent.tunnel());
+  }
+
+  public boolean hasTunnel(RegionId region) {
+    return tunnel(region).isPresent();
+  }
+
+  private boolean isHeadOffice(RegionId region) {
+    return tunnel(region).filter(TunnelAccess::atHeadOffice).isPresent();
+  }
+
+  private Optional<TunnelAccess> tunnel(RegionId region) {
+    return tunnels.getOrDefault(region, Optional.empty());
+  }
+
+  private Reachability throughTunnel(RegionId source) {
+    if (!tunnels.containsKey(source)) {
+      return Reachability.UNKNOWN; // It has not registered yet, so it may be the head office.
+    }
+    return isHeadOffice(source) ? Reachability.OPEN : Reachability.RELAYED;
+  }
+
+  private static boolean isDirect(LinkProbeResult probe) {
+    return probe.problem().isEmpty() && !probe.tunnel().orElse(false);
   }
 }

@@ -97,7 +97,8 @@ public final class ReadSourceSelector {
       Image source,
       DigestMismatch.Reporter reader,
       Predicate<Image> mayRead,
-      Predicate<RegionId> hasAgent) {
+      Predicate<RegionId> hasAgent,
+      Predicate<RegionId> isOpen) {
     if (!reader.distrusts(state, source)) {
       return source;
     }
@@ -106,8 +107,8 @@ public final class ReadSourceSelector {
         .filter(copy -> copy.isFinished() && UnusableReason.of(state, copy).isEmpty())
         .filter(copy -> hasAgent.test(copy.region()))
         .min(
-            Comparator.<Image, Boolean>comparing(
-                    copy -> !HubRouting.isDirect(state, copy.region(), source.region()))
+            Comparator.<Image, Boolean>comparing(copy -> !isOpen.test(copy.region()))
+                .thenComparing(copy -> !HubRouting.isDirect(state, copy.region(), source.region()))
                 .thenComparing(Image::createdAt))
         .orElse(source);
   }

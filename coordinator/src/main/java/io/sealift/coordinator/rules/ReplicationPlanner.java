@@ -2,7 +2,6 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
@@ -25,7 +24,6 @@ import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.Remedy;
@@ -43,7 +41,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +55,7 @@ public record ReplicationPlanner(
     ReplicationRule rule,
     CatalogPolicy policy,
     Predicate<RegionId> hasAgent,
-    BiFunction<RegionId, RegionId, LinkState> links,
+    BiFunction<RegionId, RegionId, Reachability> links,
     Instant now) {
 
   /**
@@ -273,31 +270,13 @@ public record ReplicationPlanner(
         .toList();
   }
 
-  /**
-   * Returns the version's images that the region may copy directly, without a hub in between.
-   * Images that the region cannot connect to, or that have sent it data with a wrong digest, are
-   * returned only if there are no others. Links that are known to be open come first.
-   */
+  /** Returns the images that the region may copy now; see {@link RuleSourceSelector#bestOf}. */
   public List<Image> sources(VersionId version, RegionId region) {
-    List<Image> allowed =
-        sources(version).stream()
-            .filter(image -> HubRouting.isDirect(state(), image.region(), region))
-            .toList();
-    DigestMismatch.Reporter reporter =
-        DigestMismatch.Reporter.ofRegion(named.id().account(), region);
-    Map<LinkState, List<Image>> byLink =
-        allowed.stream()
-            .collect(Collectors.groupingBy(image -> links.apply(image.region(), region)));
-    List<Image> open =
-        Stream.of(LinkState.OPEN, LinkState.UNKNOWN)
-            .flatMap(link -> byLink.getOrDefault(link, List.of()).stream())
-            .toList();
-    return preferred(open.isEmpty() ? allowed : open, image -> !reporter.distrusts(state(), image));
+    return selector(version, region).bestOf(sources(version));
   }
 
-  private static List<Image> preferred(List<Image> all, Predicate<Image> isGood) {
-    List<Image> good = all.stream().filter(isGood).toList();
-    return good.isEmpty() ? all : good;
+  private RuleSourceSelector selector(VersionId version, RegionId region) {
+    return new RuleSourceSelector(named, version, region, source -> links.apply(source, region));
   }
 
   private ReplicaStatus waitsFor(RegionId hub, VersionId version) {
@@ -331,8 +310,17 @@ public record ReplicationPlanner(
   private ReplicaStatus start(VersionId version, RegionId region, int tries) {
     List<Image> sources = sources(version, region);
     Optional<RegionId> hub = RegionSettings.of(state(), region).via();
-    if (sources.isEmpty() && hub.isPresent() && !sources(version).isEmpty()) {
-      return waitsFor(hub.get(), version);
+    if (sources.isEmpty() && !sources(version).isEmpty()) {
+      return hub.isPresent()
+          ? waitsFor(hub.get(), version)
+          : new Blocked(
+              "waits for %s, to spare the uplinks of the branches that have it"
+                  .formatted(
+                      selector(version, region)
+                          .awaitedRegion()
+                          .map(RegionId::value)
+                          .orElse("an open region")),
+              false);
     }
     if (sources.isEmpty()) {
       boolean mayReturn =

@@ -48,6 +48,7 @@ import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.TunnelAccess;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.authority.CertificateAuthority;
 import java.net.URI;
@@ -371,6 +372,17 @@ final class ProblemsTest extends ProblemsFixture {
     pass(0, hub);
     probeWest(hub, empty());
     assertThat(remedy(ProblemCode.LINK_CLOSED)).isEqualTo("region set east --via HUB");
+    for (RegionId end : List.of(EAST, WEST)) {
+      api.agents
+          .links()
+          .onAgentMessage(
+              TestAgents.agent("a-" + end, end, 1, 1, api.now)
+                  .withTunnel(Optional.of(new TunnelAccess(false))));
+    }
+    assertThat(problem(ALICE_KEY, ProblemCode.LINK_CLOSED).path("detail").asText())
+        .contains("east cannot reach west through the head office's port")
+        .doesNotContain("7002");
+    assertThat(remedy(ProblemCode.LINK_CLOSED)).startsWith("doctor");
 
     probeWest(EAST, empty());
     pass(30, EAST, WEST);

@@ -10,10 +10,10 @@ import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,7 +73,7 @@ class SingleSitesTest {
             rule(),
             CatalogPolicy.DEFAULTS,
             any -> true,
-            (from, to) -> LinkState.UNKNOWN,
+            (from, to) -> Reachability.UNKNOWN,
             Instant.EPOCH)
         .absence(TestName.WEB.version(number), WEST)
         .orElseThrow()

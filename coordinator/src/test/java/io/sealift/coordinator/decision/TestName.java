@@ -16,6 +16,7 @@ import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.site.IncrementalStateCheck;
 import io.sealift.coordinator.state.Account;
@@ -35,7 +36,6 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportRequest;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.message.CopyRequest;
@@ -328,7 +328,7 @@ final class TestName {
             versions.rule().orElseThrow(),
             cluster.policy.catalog(),
             any -> !down.contains(any),
-            (source, target) -> LinkState.UNKNOWN,
+            (source, target) -> Reachability.UNKNOWN,
             cluster.now);
     ReplicationPlanner.Blocked blocked =
         (ReplicationPlanner.Blocked) copies.status(WEB.version(number), region);

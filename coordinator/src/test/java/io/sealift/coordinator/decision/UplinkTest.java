@@ -11,13 +11,13 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.security.ticket.TransferTicket;
@@ -141,7 +141,7 @@ class UplinkTest {
             web.versions.rule().orElseThrow(),
             cluster.policy.catalog(),
             any -> true,
-            (source, target) -> LinkJson.LinkState.OPEN,
+            (source, target) -> Reachability.OPEN,
             cluster.now);
 
     assertThat(copies.releaseBlocker(TestName.WEB.version(1), SOUTH).orElseThrow().reason())

@@ -36,10 +36,8 @@ public final class AcceptStoreCommand extends ClientCommand {
             + " versions back. For other images: "
             + program().command("image repair", "NAME", "--region", region));
     printout.line(
-        "Both need a region with ports that %s can reach. If only sites behind NAT have a version, import its file again: "
-                .formatted(region)
-            + program()
-                .command("image import", "FILE", "--name", "NAME:VERSION", "--region", region));
+        "A branch behind NAT sends them through the head office's port. If it has joined with"
+            + " 0.1.0, upgrade it and repeat its join first.");
   }
 
   /** Prints the lost images and keys that an operation reports, and its result. */

@@ -63,6 +63,9 @@ public final class RegionLinkTable {
       return "closed: %s (%s)"
           .formatted(link.address().map(OpenEnum::text).orElse(""), link.problem().get());
     }
+    if (link.tunnel().orElse(false)) {
+      return "open, through the head office's port";
+    }
     return link.roundTripMicros().isPresent() ? "open" : "not probed yet";
   }
 }

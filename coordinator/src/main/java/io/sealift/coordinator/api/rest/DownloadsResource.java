@@ -105,7 +105,8 @@ public record DownloadsResource(TransferTicketIssuer offers) {
         usual,
         DigestMismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId()),
         other -> mayRead(state, call, other),
-        region -> offers.agents().pickForTransfer(region, call.now()).isPresent());
+        region -> offers.agents().pickForTransfer(region, call.now()).isPresent(),
+        region -> offers.agents().links().isOpen(region, call.now()));
   }
 
   private static Optional<String> notice(Image image, Image usual, Image source) {

@@ -365,7 +365,7 @@ public record ImageNamesResource(ImageNameReader names) {
                 () ->
                     reference.anywhere(
                         each -> catalog.agents().isAlive(each, now),
-                        each -> catalog.agents().links().isOpen(each, now)));
+                        each -> catalog.agents().links().ofSource(each, now)));
     return new ImageFound(
         shown.apply(image),
         named.images(image.version()).filter(caller::covers).map(shown).toList(),

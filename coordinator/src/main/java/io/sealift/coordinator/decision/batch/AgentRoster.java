@@ -1,11 +1,12 @@
 package io.sealift.coordinator.decision.batch;
 
 import io.sealift.coordinator.rules.ProbeTable;
+import io.sealift.coordinator.rules.Reachability;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.index.TimestampedId;
 import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
@@ -18,6 +19,9 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +110,7 @@ public final class AgentRoster {
   public void heard(AgentRegistered agent, Instant time) {
     RegionAgents region = at(agent.region(), time);
     withAgents.add(agent.region());
+    probes.registered(agent);
     int known = region.agents.size();
     region.remove(agent.agentId());
     if (region.agents.size() < AgentRegistry.MOST_OF_REGION) {
@@ -162,12 +167,21 @@ public final class AgentRoster {
    * Predicts whether the target reaches the source. The probes of absent regions still count,
    * because other sources matter most while the head office's agent is absent.
    */
-  public LinkState link(RegionId source, RegionId target) {
+  public Reachability link(RegionId source, RegionId target) {
     return probes.expected(source, target, (by, probe) -> true);
   }
 
   public boolean isLinkDown(RegionId source, RegionId target) {
-    return link(source, target) == LinkState.CLOSED;
+    return link(source, target) == Reachability.CLOSED;
+  }
+
+  /**
+   * Streams the copies in open regions first, so that a limit does not cut them off in a large
+   * fleet.
+   */
+  public Stream<Snapshot> openFirst(Supplier<Stream<Snapshot>> copies, RegionId target) {
+    Predicate<Snapshot> isOpen = copy -> link(copy.region(), target).seemsOpen();
+    return Stream.concat(copies.get().filter(isOpen), copies.get().filter(isOpen.negate()));
   }
 
   public void left(QualifiedAgentId agent) {

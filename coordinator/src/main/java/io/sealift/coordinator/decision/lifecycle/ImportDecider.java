@@ -14,6 +14,7 @@ import io.sealift.coordinator.rules.SeedKeyRestrictions;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageStatusResolver;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -23,6 +24,7 @@ import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportRequest;
@@ -37,6 +39,7 @@ import io.sealift.protocol.message.CopyTargetRequestBuilder;
 import io.sealift.security.publisher.PublisherSignature;
 import io.sealift.security.publisher.PublisherStatement;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -176,7 +179,7 @@ public final class ImportDecider implements Decider {
    * CopyRequestValidator} refuses the request if that copy uses another encryption key.
    */
   private ImportAnswer copy(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
-    Image source = verdict.image().orElseThrow();
+    Image source = bestReached(verdict.image().orElseThrow());
     if (hasScope() && request.disks().isEmpty()) {
       // A scoped access key may not start or watch a copy, so ask the client for its disks.
       return comparison.answer(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
@@ -280,5 +283,18 @@ public final class ImportDecider implements Decider {
         .accessKeyId()
         .map(key -> state().account(account).filter(own -> own.covers(key, image)).isPresent())
         .orElse(true);
+  }
+
+  /** Returns this image, or another one of its version that the region reaches better. */
+  private Image bestReached(Image found) {
+    ImageVersions named = new ImageVersions(state(), nameId());
+    Stream<Image> others =
+        named
+            .images(found.version())
+            .filter(image -> isInScope(image) && hasAgent(image.region()) && named.isUsable(image))
+            .filter(image -> ImageStatusResolver.of(state(), image) == ImageStatus.AVAILABLE);
+    return Stream.concat(Stream.of(found), others)
+        .min(Comparator.comparing(image -> roster().link(image.region(), region()).rank()))
+        .orElseThrow();
   }
 }

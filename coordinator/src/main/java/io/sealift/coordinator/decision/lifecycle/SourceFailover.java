@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -12,11 +13,11 @@ import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.message.TransferMode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -39,8 +40,9 @@ public record SourceFailover(DecisionContext context) implements Decider {
 
   /**
    * Switches a target's source to the region after {@code present}, round-robin in alphabetical
-   * order. Used when the source or the target needs a software upgrade. It never bypasses a hub,
-   * because the target would keep that route after its upgrade.
+   * order. Used when the source or the target needs a software upgrade. It never bypasses a hub or
+   * leaves an open source for a relayed one, because the target would keep that route after its
+   * upgrade.
    *
    * @return false if no other region can be the source
    */
@@ -48,10 +50,13 @@ public record SourceFailover(DecisionContext context) implements Decider {
     Comparator<String> inTurn =
         Comparator.<String, Boolean>comparing(name -> name.compareTo(present.value()) < 0)
             .thenComparing(Comparator.naturalOrder());
+    Predicate<RegionId> isRelayed =
+        region -> roster().link(region, target.region()) == Reachability.RELAYED;
     return take(
         target,
         regions ->
             regions
+                .filter(region -> !isRelayed.test(region) || isRelayed.test(present))
                 .filter(region -> !region.equals(present) && hasAgent(region))
                 .filter(region -> HubRouting.isDirect(state(), region, target.region()))
                 .sorted(Comparator.comparing(RegionId::value, inTurn)));
@@ -80,16 +85,15 @@ public record SourceFailover(DecisionContext context) implements Decider {
 
   /**
    * Returns the possible sources of a disk, the best first. It prefers, in this order: a region
-   * with agents, a route that bypasses no hub, the target's own region, a link known to be open,
-   * the oldest copy.
+   * with agents, a route that bypasses no hub, the target's own region, the better {@link
+   * Reachability}, the oldest copy.
    */
   private List<Snapshot> candidates(TargetCopy target, SnapshotId id) {
     RegionId to = target.region();
     Snapshot disk = state().snapshot(id).orElseThrow();
     // Consider only the account's own copies: a shared image may not be copied across regions.
-    return state()
-        .health()
-        .copiesOf(disk, Snapshot.Status.AVAILABLE)
+    return roster()
+        .openFirst(() -> state().health().copiesOf(disk, Snapshot.Status.AVAILABLE), to)
         .filter(copy -> !target.reporter().distrusts(state(), copy.snapshotId()))
         .filter(copy -> copy.prepared().isPresent() && UnusableReason.of(state(), copy).isEmpty())
         .filter(copy -> !Restore.awaitsComparison(state(), copy.region()))
@@ -99,7 +103,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
             Comparator.<Snapshot, Boolean>comparing(copy -> !hasAgent(copy.region()))
                 .thenComparing(copy -> !HubRouting.isDirect(state(), copy.region(), to))
                 .thenComparing(copy -> !copy.region().equals(to))
-                .thenComparing(copy -> roster().link(copy.region(), to) != LinkState.OPEN)
+                .thenComparing(copy -> roster().link(copy.region(), to))
                 .thenComparing(Snapshot::createdAt))
         .toList();
   }

@@ -24,7 +24,6 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.LinkJson.LinkState;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.schedule.Backoff;
@@ -178,7 +177,7 @@ public record RepairDecider(DecisionContext context) implements Decider {
    * trusts. If there are none, returns the copies that it has reported as faulty and, for a damaged
    * snapshot, the damaged copies, because their damage is probably in other blocks. The order
    * prefers a region with agents, then a working link, then the least recently tried copy, then the
-   * same region.
+   * same region, then an open source.
    */
   private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
     DigestMismatch.Reporter reporter =
@@ -194,15 +193,13 @@ public record RepairDecider(DecisionContext context) implements Decider {
                 .thenComparing(source -> roster().isLinkDown(source.region(), broken.region()))
                 .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
                 .thenComparing(source -> !source.region().equals(broken.region()))
-                .thenComparing(
-                    source -> roster().link(source.region(), broken.region()) != LinkState.OPEN));
+                .thenComparing(source -> roster().link(source.region(), broken.region())));
   }
 
   private Stream<Snapshot> sources(
       Snapshot broken, Optional<RegionId> from, Snapshot.Status status) {
-    return state()
-        .health()
-        .copiesOf(broken, status)
+    return roster()
+        .openFirst(() -> state().health().copiesOf(broken, status), broken.region())
         .filter(
             source ->
                 from.map(source.region()::equals)

@@ -6,6 +6,7 @@ import io.sealift.coordinator.decision.lifecycle.ImageRemover;
 import io.sealift.coordinator.decision.lifecycle.SourceFailover;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.HoldValidator;
+import io.sealift.coordinator.rules.Reachability;
 import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.rules.ReplicationPlanner.Present;
 import io.sealift.coordinator.rules.ReplicationPlanner.ReadyToStart;
@@ -40,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -150,7 +152,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
         lifecycle().cancel(target);
       } else {
         isBusy = true;
-        leaveAbsentSource(copies, image, target);
+        improveSource(copies, image, target);
       }
     }
     if (!isBusy && hasAgent(region)) {
@@ -160,28 +162,37 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Switches a rule's copy to another source if its source region is absent, or if an earlier
-   * switch has led to a closed link. The segments copied so far are kept.
+   * Switches a rule's copy to another source if its source region is absent, if an earlier switch
+   * has led to a closed link, or if an open region can replace a relayed one. The segments copied
+   * so far are kept.
    */
-  private void leaveAbsentSource(ReplicationPlanner copies, Image image, TargetCopy target) {
+  private void improveSource(ReplicationPlanner copies, Image image, TargetCopy target) {
     boolean isClosed =
         target.hubCopy().isPresent()
             && roster().isLinkDown(target.hop().orElseThrow().via(), image.region());
+    boolean isGone = isClosed || hasAbsentSource(image, target);
+    boolean isRelayed =
+        target.needsLink()
+            && roster().link(sourceOf(image, target), image.region()) == Reachability.RELAYED;
+    Predicate<Reachability> isBetter =
+        link -> isGone ? link != Reachability.CLOSED : link == Reachability.OPEN;
     if (isOfRule(image)
-        && (isClosed || hasAbsentSource(image, target))
+        && (isGone || isRelayed)
         && copies.sources(image.version(), image.region()).stream()
             .anyMatch(
                 source ->
-                    !roster().isLinkDown(source.region(), image.region())
+                    isBetter.test(roster().link(source.region(), image.region()))
                         && !target.reporter().distrusts(state(), source))) {
       new SourceFailover(context).switchToBest(target);
     }
   }
 
   private boolean hasAbsentSource(Image image, TargetCopy target) {
-    RegionId source =
-        target.hop().map(CopySourceOverride::via).orElse(image.source().orElseThrow().region());
-    return RegionAbsence.of(state(), source).isPresent();
+    return RegionAbsence.of(state(), sourceOf(image, target)).isPresent();
+  }
+
+  private static RegionId sourceOf(Image image, TargetCopy target) {
+    return target.hop().map(CopySourceOverride::via).orElse(image.source().orElseThrow().region());
   }
 
   private boolean isOfRule(Image image) {

@@ -55,8 +55,8 @@ function Sources({ via, links }) {
     ${sorted.length === 0 && html`<span class="soft">${t('links.UNKNOWN')}</span>`}</div>`;
 }
 
-function linkText({ state, address, problem, roundTripMicros, bytesPerSecond }) {
-  if (state === 'OPEN') return [delayText({ roundTripMicros }), bytesPerSecond && rate(bytesPerSecond)].filter(Boolean).join(' · ');
+function linkText({ state, address, problem, roundTripMicros, bytesPerSecond, tunnel }) {
+  if (state === 'OPEN') return [delayText({ roundTripMicros }), bytesPerSecond && rate(bytesPerSecond), tunnel && t('links.tunnel')].filter(Boolean).join(' · ');
   return t('links.' + state) + (problem ? `: ${address} (${problem})` : '');
 }
 

@@ -41,13 +41,14 @@ public final class SimulatedCluster implements AutoCloseable {
   public SimulatedCluster(long seed, String... regions) {
     this.simulation = new Simulation(seed);
     this.broker = new MemoryBroker(simulation, new SimulatedMachine("office"));
-    this.network = new SimulatedNetwork(simulation);
+
     this.office =
         new SimulatedHeadOffice(
             simulation,
             broker,
             directory.resolve("office"),
             Stream.of(regions).map(RegionId::new).toList());
+    this.network = new SimulatedNetwork(simulation, broker.machine(), office::isReady);
     this.log = new SimulationLog(simulation);
     broker.observe(record -> simulation.note(record.topic() + " " + record.key()));
     Stream.of(regions).forEach(this::addSite);

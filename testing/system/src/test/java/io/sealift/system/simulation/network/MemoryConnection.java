@@ -110,7 +110,9 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
 
   void respond(byte[] bytes) {
     if (takesBandwidth) {
-      down.send(bytes, part -> deliver(arrived, ByteBuffer.wrap(part)));
+      down.send(
+          network.asSentBy(server.process.machine(), bytes),
+          part -> deliver(arrived, ByteBuffer.wrap(part)));
     } else if (bytes.length > 0) {
       down.send(() -> deliver(arrived, ByteBuffer.wrap(bytes)));
     }

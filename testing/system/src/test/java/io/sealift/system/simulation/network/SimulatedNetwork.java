@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -44,7 +45,8 @@ import java.util.function.Consumer;
  * changes it.
  *
  * <p>TLS is reduced to comparing certificates. Only the bodies on block ports take bandwidth. A
- * region's send limit has no effect unless it is off, because it works on the socket.
+ * region's send limit has no effect unless it is off, because it works on the socket. A tunnel
+ * stalls while the API is down, and takes none of the head office's bandwidth.
  */
 public final class SimulatedNetwork {
   /**
@@ -65,16 +67,22 @@ public final class SimulatedNetwork {
     long sendsUntilNanos;
     long receivesUntilNanos;
     boolean hasClosedPorts;
+    boolean hasTunnel;
+    boolean altersBlocks;
   }
 
   private final Simulation simulation;
+  private final SimulatedMachine office;
+  private final BooleanSupplier isApiUp;
   private final Map<String, List<MemoryVertx>> servers = new HashMap<>();
   private final Map<SimulatedMachine, Link> links = new HashMap<>();
   private final Map<Route, Boolean> cuts = new HashMap<>();
   private final Map<Route, Long> bytes = new HashMap<>();
   private final List<Consumer<Pull>> observers = new ArrayList<>();
 
-  public SimulatedNetwork(Simulation simulation) {
+  public SimulatedNetwork(Simulation simulation, SimulatedMachine office, BooleanSupplier isApiUp) {
+    this.office = office;
+    this.isApiUp = isApiUp;
     this.simulation = simulation;
   }
 
@@ -110,6 +118,50 @@ public final class SimulatedNetwork {
     link(machine).hasClosedPorts = areClosed;
   }
 
+  /**
+   * Lets the machine's agents use the head office's port from their next start, as {@code join}
+   * does.
+   */
+  public void useTunnel(SimulatedMachine machine) {
+    link(machine).hasTunnel = true;
+  }
+
+  public boolean hasTunnel(SimulatedMachine machine) {
+    return link(machine).hasTunnel;
+  }
+
+  /** Makes the machine change a byte in each large body that its block port sends. */
+  public void alterBlocks(SimulatedMachine machine) {
+    link(machine).altersBlocks = true;
+  }
+
+  byte[] asSentBy(SimulatedMachine machine, byte[] body) {
+    if (!link(machine).altersBlocks || body.length < 64 << 10) {
+      return body;
+    }
+    byte[] altered = body.clone();
+    altered[body.length / 2]++;
+    return altered;
+  }
+
+  private boolean needsTunnel(SimulatedMachine from, SimulatedMachine to) {
+    return link(to).hasClosedPorts && !from.equals(to);
+  }
+
+  private boolean isTunneled(SimulatedMachine from, SimulatedMachine to) {
+    return needsTunnel(from, to) && link(from).hasTunnel && link(to).hasTunnel;
+  }
+
+  /** The head office relays a branch only for agents. */
+  private boolean admits(SimulatedProcess client, SimulatedMachine to) {
+    SimulatedMachine from = client.machine();
+    return !needsTunnel(from, to)
+        || (isTunneled(from, to)
+            && (to.equals(office)
+                || servers.getOrDefault(from.name(), List.of()).stream()
+                    .anyMatch(agent -> agent.process.equals(client))));
+  }
+
   /** Sets the delay and the speed of a machine's link, for each direction. */
   public void setLink(SimulatedMachine machine, Duration latency, long bytesPerSecond) {
     link(machine).latency = latency;
@@ -134,7 +186,10 @@ public final class SimulatedNetwork {
   }
 
   boolean reaches(SimulatedMachine from, SimulatedMachine to) {
-    return from.reaches(to) && !cuts.getOrDefault(new Route(from, to), false);
+    boolean passesOffice = isTunneled(from, to) || isTunneled(to, from);
+    return (!passesOffice || (from.reaches(office) && isApiUp.getAsBoolean()))
+        && from.reaches(to)
+        && !cuts.getOrDefault(new Route(from, to), false);
   }
 
   Duration latency(SimulatedMachine from, SimulatedMachine to) {
@@ -182,9 +237,7 @@ public final class SimulatedNetwork {
     SimulatedMachine from = client.machine();
     SimulatedMachine to = there.get(0).process.machine();
     try {
-      for (long seconds = 0;
-          !reaches(from, to) || (link(to).hasClosedPorts && !from.equals(to));
-          seconds++) {
+      for (long seconds = 0; !reaches(from, to) || !admits(client, to); seconds++) {
         if (seconds == BlockConnection.Timeouts.DEFAULT.connect().toSeconds()) {
           throw new SocketTimeoutException("Connect timed out");
         }
@@ -251,7 +304,8 @@ public final class SimulatedNetwork {
             Optional.empty(),
             micros,
             Optional.empty(),
-            Optional.empty());
+            Optional.of(true)
+                .filter(any -> isTunneled(client.machine(), server.process.machine())));
       }
     } catch (IOException e) {
       problem = NetworkPathProbe.unconnected(e).finding();

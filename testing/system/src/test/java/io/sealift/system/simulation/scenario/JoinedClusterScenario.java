@@ -38,14 +38,21 @@ abstract class JoinedClusterScenario {
 
   @BeforeEach
   void start() throws Exception {
+    prepare(north());
     cluster.start();
     operator.createRecoveryKey();
-    operator.addRegion(cluster.addSite("shop"));
-    operator.addRegion(cluster.addSite("depot"));
+    for (String name : List.of("shop", "depot")) {
+      SimulatedSite branch = cluster.addSite(name);
+      prepare(branch);
+      operator.addRegion(branch);
+    }
     importBuild(1);
     replicate(Map.of("allRegions", true));
     awaitEverywhere(1);
   }
+
+  /** Changes a site before its first start. */
+  void prepare(SimulatedSite site) {}
 
   @AfterEach
   void stop() {

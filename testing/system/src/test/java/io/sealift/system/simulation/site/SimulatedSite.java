@@ -7,7 +7,10 @@ import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
+import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.tunnel.TunnelClient;
+import io.sealift.net.tunnel.TunnelCredentials;
 import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.ManualRuntime;
@@ -20,6 +23,7 @@ import io.sealift.system.simulation.runtime.SimulatedProcess;
 import io.sealift.system.simulation.runtime.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,6 +37,11 @@ import java.util.stream.Stream;
 
 /** A region with its store, its key ring and its real agents. A verb applies to all its agents. */
 public final class SimulatedSite {
+  /** Makes an agent register its tunnel. It is never dialed, because the network is simulated. */
+  private static final TunnelClient TUNNEL =
+      TunnelClient.of(
+          URI.create("https://office"), List.of(), ProxySettings.NONE, TunnelCredentials.NONE);
+
   private final Simulation simulation;
   private final MemoryBroker broker;
   private final SimulatedNetwork network;
@@ -164,7 +173,9 @@ public final class SimulatedSite {
     all.putIfAbsent(variable("agent.id"), agent.id().value());
     all.put(variable("agent.bind-host"), agent.machine().name());
     try {
-      return RegionAgentConfig.of(RegionAgentConfig.read(Optional.empty(), all));
+      return RegionAgentConfig.of(RegionAgentConfig.read(Optional.empty(), all))
+          .withHeadOffice(Optional.of(TUNNEL).filter(any -> network.hasTunnel(agent.machine())))
+          .withAtHeadOffice(agent.machine().equals(broker.machine()));
     } catch (ConfigException e) {
       throw new IllegalArgumentException(e.problems().toString(), e);
     }
