@@ -6,9 +6,11 @@ import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.app.broker.FreePortFinder;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
+import io.sealift.net.tunnel.TunnelException;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
@@ -52,8 +54,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Floods the port of a broker with the memory limits of its systemd unit. */
+/** Floods a broker with the memory limits of its systemd unit, at its port and through tunnels. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaPortAttackIT {
   private static final String SHOP_ADDRESS = "127.0.9.1";
@@ -70,6 +74,7 @@ class KafkaPortAttackIT {
 
   KafkaPortAttackIT(@TempDir Path work) throws IOException {
     sites = new JoinedSites(work, "127.0.0.1", "3600s");
+    sites.configureServer("broker.local-port=" + FreePortFinder.any());
     broker =
         sites.launch(
             Role.KAFKA,
@@ -111,6 +116,12 @@ class KafkaPortAttackIT {
     sites.join(site);
     address = "127.0.8." + ++changes;
     return KafkaWire.Dialer.of(as(site));
+  }
+
+  private KafkaWire.Dialer join(String site, boolean inTunnels) {
+    String name = inTunnels ? "far-" + site : site;
+    KafkaWire.Dialer direct = join(name);
+    return inTunnels ? direct.through(sites.tunnelsOf(name)) : direct;
   }
 
   private KafkaSettings as(String site) {
@@ -163,6 +174,52 @@ class KafkaPortAttackIT {
     assertThat(isCutByTheBroker(halfOpen(0))).isTrue();
   }
 
+  /** Both sites come from one address here, as they do behind a reverse proxy. */
+  @Test
+  void aSitesHalfOpenTunnelsKeepNoOtherSiteOut() throws IOException {
+    KafkaWire.Dialer honest = join("honest", true);
+    KafkaWire.Dialer hostile = join("silent", true);
+    KafkaWire open = hold(honest.from(address)).greet();
+    hold(hostile.from(address)).greet();
+    List<String> refusals = new ArrayList<>();
+
+    // More than the handshakes that the broker allows for all its clients together.
+    for (int number = 1; number <= 600; number++) {
+      try {
+        hold(hostile.connect(address)).getOutputStream().write(new byte[] {0x16, 3, 1, 0x40, 0});
+      } catch (TunnelException e) {
+        refusals.add(e.toString());
+      }
+      if (number % 100 == 0) {
+        open.greet();
+        hold(honest.from(address)).greet();
+      }
+    }
+
+    assertThat(refusals).allMatch(refusal -> refusal.contains("too many tunnels"));
+  }
+
+  @Test
+  void aSiteWithTooManyTunnelsGetsNoMoreButOthersDo() throws IOException {
+    KafkaWire.Dialer site = join("hoarder", true);
+
+    flood(site, 210, KafkaWire::greet);
+
+    assertThatThrownBy(() -> hold(site.from(address))).hasMessageContaining("too many tunnels");
+    hold(join("modest", true).from(address)).greet();
+  }
+
+  @Test
+  void aRemovedSiteLosesItsTunnelsAndGetsNoNewOne() throws IOException {
+    KafkaWire.Dialer site = join("gone", true);
+    KafkaWire open = hold(site.from(address)).greet();
+
+    sites.run("region", "remove", "far-gone", "--force");
+
+    assertThat(isCutByTheBroker(open.socket())).isTrue();
+    assertThatThrownBy(() -> hold(site.from(address))).hasMessageContaining("was removed");
+  }
+
   /** Sends one request on each connection, and goes on if the broker cuts it. */
   private void flood(KafkaWire.Dialer site, int connections, Attack attack) {
     for (int number = 0; number < connections; number++) {
@@ -178,23 +235,26 @@ class KafkaPortAttackIT {
     void on(KafkaWire wire) throws IOException;
   }
 
-  @Test
-  void announcedRequestsDoNotFillTheMemory() {
-    KafkaWire.Dialer site = join("announcer");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void announcedRequestsDoNotFillTheMemory(boolean inTunnels) throws IOException {
+    KafkaWire.Dialer site = join("announcer", inTunnels);
 
+    hold(site.from(address)).greet();
     flood(site, 8, wire -> wire.announce(100_000_000));
     flood(site, 80, wire -> wire.announce(8_000_000));
   }
 
-  @Test
-  void requestsThatGrowWhenTheyAreParsedDoNotFillTheMemory() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void requestsThatGrowWhenTheyAreParsedDoNotFillTheMemory(boolean inTunnels) {
     var keys = new FindCoordinatorRequestData().setCoordinatorKeys(nCopies(1_000_000, ""));
 
     var topics = new ProduceRequestData().setAcks((short) 1);
     for (int number = 0; number < 50_000; number++) {
       topics.topicData().add(new TopicProduceData().setName("t" + number));
     }
-    KafkaWire.Dialer site = join("parser");
+    KafkaWire.Dialer site = join("parser", inTunnels);
 
     assertThatThrownBy(() -> hold(site.from(address)).ask(topics, 9))
         .isInstanceOf(IOException.class);

@@ -1,12 +1,17 @@
 package io.sealift.system.attack;
 
+import io.sealift.net.dial.Tunnel;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.tunnel.TunnelClient;
+import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.message.Endpoint;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -19,21 +24,40 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /** A connection to Kafka that has a certificate, but none of a client's manners. */
 record KafkaWire(Socket socket) implements AutoCloseable {
-  /** Opens connections with one certificate. */
-  record Dialer(SSLSocketFactory tls, int port) {
+  /** Opens connections with one certificate. In a tunnel, the coordinator chooses their address. */
+  record Dialer(SSLSocketFactory tls, int port, Optional<Tunnel> tunnel) {
     static Dialer of(KafkaSettings kafka) {
       try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
         factory.configure(new AdminClientConfig(kafka.admin()).values());
         return new Dialer(
             factory.sslContext().getSocketFactory(),
-            Endpoint.parse(kafka.bootstrapServers()).port());
+            Endpoint.parse(kafka.bootstrapServers()).port(),
+            Optional.empty());
+      }
+    }
+
+    Dialer through(TunnelClient headOffice) {
+      return new Dialer(tls, port, Optional.of(headOffice.to(TunnelTarget.KAFKA)));
+    }
+
+    /** Connects without TLS. */
+    Socket connect(String address) throws IOException {
+      if (tunnel.isEmpty()) {
+        return new Socket(
+            InetAddress.getLoopbackAddress(), port, InetAddress.getByName(address), 0);
+      }
+      SocketChannel channel = SocketChannel.open();
+      try {
+        long unused = tunnel.get().connect(channel);
+        return channel.socket();
+      } catch (IOException e) {
+        channel.close();
+        throw e;
       }
     }
 
     KafkaWire from(String address) throws IOException {
-      Socket socket =
-          tls.createSocket(
-              InetAddress.getLoopbackAddress(), port, InetAddress.getByName(address), 0);
+      Socket socket = tls.createSocket(connect(address), "localhost", port, true);
       socket.setSoTimeout(30_000);
       socket.setTcpNoDelay(true);
       return new KafkaWire(socket);

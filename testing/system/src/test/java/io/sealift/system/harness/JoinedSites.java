@@ -4,10 +4,15 @@ import io.sealift.app.broker.FreePortFinder;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.tunnel.TunnelClient;
+import io.sealift.net.tunnel.TunnelCredentials;
+import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -91,5 +96,15 @@ public final class JoinedSites extends ProcessCluster {
   /** Adds a region, and joins a machine of the same name. Does not start its agent. */
   public void join(String region) {
     run(on(region, add(region)));
+  }
+
+  /** Returns a client that opens tunnels with the certificate of a joined site. */
+  public TunnelClient tunnelsOf(String region) {
+    Path certificates = directory(region).resolve("tls/agent");
+    return new TunnelClient(
+        URI.create("https://%s:%d".formatted(host, apiPort)),
+        new RoleCertificateFiles(certificates)::authorities,
+        ProxySettings.NONE,
+        TunnelCredentials.ofSite(certificates.resolve(RoleCertificateFiles.BOTH)));
   }
 }

@@ -7,13 +7,25 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections from 1,000 addresses, sends the same bytes on each, and reads nothing. */
+/** Opens connections from many addresses, does the same on each, and then reads nothing. */
 final class Flood implements AutoCloseable {
+  static final List<String> STRANGERS =
+      IntStream.range(0, 1000)
+          .mapToObj(n -> "127.7.%d.%d".formatted(n / 250, 1 + n % 250))
+          .toList();
+
+  /** The attack on one connection. It does not count if it throws. */
+  interface Attack {
+    void on(Socket wire) throws IOException;
+  }
+
   private final AtomicInteger sent = new AtomicInteger();
   private final Thread thread;
   private volatile boolean isOver;
@@ -23,7 +35,11 @@ final class Flood implements AutoCloseable {
    * @param kept how many of the newest connections stay open
    */
   Flood(int port, @Nullable SSLSocketFactory tls, byte[] bytes, int kept) {
-    thread = new Thread(() -> run(port, tls, bytes, kept), "flood");
+    this(port, tls, STRANGERS, kept, wire -> wire.getOutputStream().write(bytes));
+  }
+
+  Flood(int port, @Nullable SSLSocketFactory tls, List<String> addresses, int kept, Attack attack) {
+    thread = new Thread(() -> run(port, tls, addresses, kept, attack), "flood");
     thread.start();
   }
 
@@ -32,9 +48,10 @@ final class Flood implements AutoCloseable {
     return sent.get();
   }
 
-  private void run(int port, @Nullable SSLSocketFactory tls, byte[] bytes, int kept) {
+  private void run(
+      int port, @Nullable SSLSocketFactory tls, List<String> addresses, int kept, Attack attack) {
     Deque<Socket> open = new ArrayDeque<>();
-    for (int n = 0; !isOver; n = (n + 1) % 1000) {
+    for (int n = 0; !isOver; n = (n + 1) % addresses.size()) {
       Socket socket = new Socket();
       open.add(socket);
       try {
@@ -42,10 +59,10 @@ final class Flood implements AutoCloseable {
         socket.setSendBufferSize(1 << 18);
         socket.setSoTimeout(10_000);
         socket.setSoLinger(true, 0);
-        socket.bind(new InetSocketAddress("127.7.%d.%d".formatted(n / 250, 1 + n % 250), 0));
+        socket.bind(new InetSocketAddress(addresses.get(n), 0));
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 100);
         Socket wire = tls == null ? socket : tls.createSocket(socket, "localhost", port, false);
-        wire.getOutputStream().write(bytes);
+        attack.on(wire);
         sent.incrementAndGet();
       } catch (IOException refused) {
         close(open.removeLast());

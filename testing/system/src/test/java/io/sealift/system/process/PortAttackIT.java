@@ -5,10 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.app.broker.FreePortFinder;
+import io.sealift.net.dial.Dialer;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.tunnel.TunnelClient;
+import io.sealift.net.tunnel.TunnelCredentials;
+import io.sealift.net.tunnel.TunnelTarget;
+import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
+import io.sealift.system.harness.Unchecked;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -21,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -41,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PortAttackIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String NORTH = JoinedSites.SERVER;
+  private static final TunnelTarget BLOCKS = TunnelTarget.ofHeadOffice(PortKind.BLOCK);
 
   private final int metrics = FreePortFinder.any();
   private final int block = FreePortFinder.any();
@@ -59,6 +69,11 @@ class PortAttackIT {
   void start(@TempDir Path directory) throws Exception {
     work = directory;
     sites = new JoinedSites(work, "127.0.0.1", "365d");
+    // Tunnels lead only to ports that the settings name.
+    sites.configureServer(
+        "agent.block-port=" + block,
+        "agent.control-port=" + control,
+        "broker.local-port=" + FreePortFinder.any());
     launch(Role.KAFKA, "");
     launch(Role.COORDINATOR, "SEALIFT_COORDINATOR_METRICS_PORT=" + metrics);
     launchAgent();
@@ -72,10 +87,7 @@ class PortAttackIT {
   }
 
   private void launchAgent() throws IOException {
-    launch(
-        Role.agent(NORTH),
-        "SEALIFT_AGENT_BLOCK_PORT=%d SEALIFT_AGENT_CONTROL_PORT=%d SEALIFT_AGENT_MANAGEMENT_PORT=%d"
-            .formatted(block, control, management));
+    launch(Role.agent(NORTH), "SEALIFT_AGENT_MANAGEMENT_PORT=" + management);
   }
 
   private void launch(Role role, String settings) throws IOException {
@@ -105,7 +117,7 @@ class PortAttackIT {
   @Test
   void unfinishedHandshakesAndHeadsKeepNoKnownAddressOut() throws Exception {
     becomeKnown();
-    byte[] hello = Arrays.copyOf(new byte[] {22, 3, 1, 64, 0, 1, 0, 63, -4}, 16_000);
+    byte[] hello = unfinishedHello();
     byte[] head = bytes("GET / HTTP/1.1\r\nX: " + "x".repeat(8000));
     // Alone, because the other floods would slow it down. This number fills an unguarded heap.
     survive(15_000, new Flood(api, null, hello, 15_000));
@@ -154,12 +166,97 @@ class PortAttackIT {
         new Flood(metrics, tls, gets("/metrics", 1), 20));
   }
 
+  @Test
+  void strangersTunnelsKeepNoSiteOut() throws Exception {
+    becomeKnown();
+    TunnelCredentials forged =
+        TunnelCredentials.of(new AccessKey(sites.login().accessKey().id(), "x".repeat(40)));
+    AtomicInteger admitted = new AtomicInteger();
+    AtomicInteger toApi = new AtomicInteger();
+
+    survive(
+        500,
+        this::useTunnels,
+        new Flood(api, tls, bytes(RawTunnel.UPGRADE), 1000),
+        new Flood(api, tls, Flood.STRANGERS, 1000, wire -> RawTunnel.upgrade(wire).beginRequest()),
+        new Flood(
+            api,
+            tls,
+            Flood.STRANGERS,
+            1000,
+            tunnel(TunnelTarget.API, TunnelCredentials.NONE, unfinishedHello(), toApi)),
+        new Flood(
+            api, tls, Flood.STRANGERS, 1000, tunnel(BLOCKS, forged, gets("/x", 1), admitted)));
+
+    assertThat(admitted).hasValue(0);
+    assertThat(toApi).hasValueGreaterThan(200);
+  }
+
+  @Test
+  void aHostileSitesTunnelsKeepNoOtherSiteOut() throws Exception {
+    becomeKnown();
+    sites.join("hostile");
+    TunnelCredentials site = sites.tunnelsOf("hostile").credentials();
+    // Not the strangers' addresses, because the server will know these.
+    List<String> own = List.of("127.8.0.1", "127.8.0.2");
+    AtomicInteger admitted = new AtomicInteger();
+
+    survive(
+        500,
+        () -> {
+          useTunnels();
+          sites.run("region", "remove", "hostile", "--force");
+        },
+        new Flood(api, tls, own, 1000, tunnel(BLOCKS, site, gets("/x", 500), admitted)),
+        new Flood(
+            api,
+            tls,
+            own,
+            1000,
+            tunnel(TunnelTarget.ofHeadOffice(PortKind.CONTROL), site, unfinishedHello(), admitted)),
+        new Flood(
+            api, tls, own, 1000, tunnel(TunnelTarget.KAFKA, site, unfinishedHello(), admitted)));
+
+    assertThat(admitted).hasValueGreaterThanOrEqualTo(400);
+  }
+
+  private static Flood.Attack tunnel(
+      TunnelTarget target, TunnelCredentials credentials, byte[] bytes, AtomicInteger admitted) {
+    return wire -> {
+      RawTunnel tunnel = RawTunnel.upgrade(wire);
+      if (tunnel.request(target, credentials)) {
+        admitted.incrementAndGet();
+        tunnel.send(bytes);
+      }
+    };
+  }
+
+  /**
+   * An honest site completes TLS with Kafka and the agent through tunnels, at its first attempt.
+   */
+  private void useTunnels() {
+    TunnelClient site = sites.tunnelsOf(NORTH);
+    for (PortKind port : List.of(PortKind.KAFKA, PortKind.CONTROL)) {
+      Dialer dialer =
+          Dialer.through(new Endpoint("localhost", api), site.to(TunnelTarget.ofHeadOffice(port)));
+      Unchecked.run(() -> dialer.openTls(tls, PATIENCE, PATIENCE).close());
+    }
+  }
+
+  private static byte[] unfinishedHello() {
+    return Arrays.copyOf(new byte[] {22, 3, 1, 64, 0, 1, 0, 63, -4}, 16_000);
+  }
+
   /** Another test restarts the agent, which then knows no address. */
   private void becomeKnown() throws IOException {
     importAndExport();
   }
 
   private void survive(int connections, Flood... floods) throws IOException {
+    survive(connections, () -> {}, floods);
+  }
+
+  private void survive(int connections, Runnable meanwhile, Flood... floods) throws IOException {
     try {
       Awaitility.await()
           .atMost(PATIENCE)
@@ -169,6 +266,7 @@ class PortAttackIT {
                       .allMatch(sent -> sent >= 250)
                       .anyMatch(sent -> sent >= connections));
       importAndExport();
+      meanwhile.run();
     } finally {
       Stream.of(floods).forEach(Flood::close);
     }
