@@ -82,7 +82,7 @@ final class WebSocketEnd extends RelayEnd {
         .handshake(channel, upgrade)
         .addListener(sent -> channel.writeAndFlush(new TextWebSocketFrame(challenge)));
     upgrade.release();
-    pipeline.remove(HttpRequestDecoder.class);
+
     channel.config().setAutoRead(true);
   }
 
