@@ -288,4 +288,13 @@ class ServerInitTest {
         .contains(server() + ": move the directory back there");
     assertThat(server()).doesNotExist();
   }
+
+  @Test
+  void aNewPortSaysThatTheSitesMustFollow() throws IOException {
+    setUp();
+
+    assertThat(repeat().out()).doesNotContain("must now run");
+    assertThat(init("--host localhost").out())
+        .contains("Each other site must now run", "join https://localhost:");
+  }
 }

@@ -2,13 +2,14 @@ package io.sealift.client;
 
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
+import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.dial.Urls;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
-import io.sealift.net.http.NoResponseException;
+import io.sealift.net.tunnel.TunnelException;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.ListFilter;
@@ -29,6 +30,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -147,7 +149,17 @@ public final class ApiClient {
     return proxies;
   }
 
+  public ClientTunnels tunnels() {
+    List<X509Certificate> authorities =
+        trust.orElse(null) instanceof ClusterSocketFactory own ? own.authorities() : List.of();
+    return new ClientTunnels(endpoint(), authorities, proxies, accessKey());
+  }
+
   public HttpTarget server() throws IOException {
+    Optional<Dialer> tunnel = tunnels().toApi();
+    if (tunnel.isPresent()) {
+      return new HttpTarget(tunnel.get(), trust.orElseThrow());
+    }
     HttpTarget server = HttpTarget.of(endpoint(), trust, proxies);
     // Allow a fallback to this machine's address only if TLS verifies the server's identity.
     return settings.hasAuthorities() ? server.orThisMachine() : server;
@@ -262,7 +274,8 @@ public final class ApiClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), server(), timeout);
+    HttpTarget server = server();
+    HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), server, timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(OutageTracker.load()));
@@ -273,6 +286,8 @@ public final class ApiClient {
     } catch (IOException e) {
       if (call.isConnected()) {
         outage.reached();
+      } else if (switchesToTunnel(server, e)) {
+        return once(route, request, timeout);
       }
       if (!call.isConnected() && !(e instanceof SSLException)) {
         throw unconnected(e);
@@ -281,7 +296,7 @@ public final class ApiClient {
       boolean checks =
           timeout.equals(ANSWER_TIMEOUT) && !(TlsErrorClassifier.isUntrusted(e) && trust.isEmpty());
       throw unreachable(
-          checks ? ApiConnectionDiagnosis.fault(server()).orElse(reason(e)) : reason(e), e);
+          checks ? ApiConnectionDiagnosis.fault(server).orElse(reason(e)) : reason(e), e);
     }
     if (answer.status() < FIRST_ERROR) {
       outage.reached();
@@ -302,12 +317,20 @@ public final class ApiClient {
         : neverReached(String.valueOf(refusal.getMessage()), refusal);
   }
 
+  private boolean switchesToTunnel(HttpTarget server, IOException failure) throws IOException {
+    try {
+      return tunnels().switchesAfter(server, failure);
+    } catch (TunnelException e) {
+      throw unconnected(e);
+    }
+  }
+
   public ClientSettings settings() {
     return settings;
   }
 
   private IOException unconnected(IOException cause) throws IOException {
-    if (cause instanceof ProxyException) {
+    if (cause instanceof ProxyException || cause instanceof TunnelException) {
       return new NoCoordinatorException(reason(cause), Optional.empty(), cause);
     }
     if (!proxies.route(settings.endpoint()).isEmpty()) {
@@ -345,30 +368,7 @@ public final class ApiClient {
   }
 
   private String reason(IOException e) {
-    Optional<String> refused = TlsErrorClassifier.of(e);
-    if (refused.isPresent()) {
-      return "its certificate " + refused.get();
-    }
-    if (TlsErrorClassifier.isUntrusted(e) && !settings.certificates().isEmpty()) {
-      return "its certificate is not from the authority in this login; if the cluster has a new"
-          + " authority or a proxy that ends TLS, get a new login with 'sealift account"
-          + " key-rotate'";
-    }
-    if (TlsErrorClassifier.isUntrusted(e)) {
-      return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
-          + " or SEALIFT_CA"
-          + (trust.isEmpty() ? "" : ", or use neither behind a proxy that ends TLS");
-    }
-    if (TlsErrorClassifier.hasWrongName(e)) {
-      return e.getMessage() + "; use the server's name in its certificate, as given with --host";
-    }
-    if (TlsErrorClassifier.isPlaintextPort(e)) {
-      return "this port has no TLS; begin the address with http://";
-    }
-    if (e instanceof NoResponseException && settings.endpoint().getScheme().equals("http")) {
-      return e.getMessage() + "; the address of an installed cluster begins with https://";
-    }
-    return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+    return ApiConnectionDiagnosis.reason(e, settings, trust.isPresent());
   }
 
   private static RestFailure refusal(int status, byte[] answer) {

@@ -5,7 +5,9 @@ import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.HttpTarget;
+import io.sealift.net.http.NoResponseException;
 import io.sealift.security.tls.ServerCertificateProbe;
+import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
@@ -13,6 +15,9 @@ import java.util.Optional;
 
 /** Diagnoses faults in the network path to the coordinator's API. */
 public final class ApiConnectionDiagnosis {
+  private static final String TRUST_PROXY =
+      "; if a proxy ends TLS, add its authority to this machine's trust store";
+
   private ApiConnectionDiagnosis() {}
 
   /**
@@ -41,5 +46,33 @@ public final class ApiConnectionDiagnosis {
     return api.trust()
         .flatMap(tls -> PathFaultDetector.of(api.dialer(), PortKind.API, api.trust()))
         .map(NetworkPathFault::toString);
+  }
+
+  /** Explains a failed call from its exception alone. */
+  static String reason(IOException e, ClientSettings settings, boolean hasAuthorities) {
+    Optional<String> refused = TlsErrorClassifier.of(e);
+    if (refused.isPresent()) {
+      return "its certificate " + refused.get();
+    }
+    if (TlsErrorClassifier.isUntrusted(e) && !settings.certificates().isEmpty()) {
+      return "its certificate is not from the authority in this login; if the cluster has a new"
+          + " authority, get a new login with 'sealift account key-rotate'"
+          + TRUST_PROXY;
+    }
+    if (TlsErrorClassifier.isUntrusted(e)) {
+      return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
+          + " or SEALIFT_CA"
+          + (hasAuthorities ? TRUST_PROXY : "");
+    }
+    if (TlsErrorClassifier.hasWrongName(e)) {
+      return e.getMessage() + "; use the server's name in its certificate, as given with --host";
+    }
+    if (TlsErrorClassifier.isPlaintextPort(e)) {
+      return "this port has no TLS; begin the address with http://";
+    }
+    if (e instanceof NoResponseException && settings.endpoint().getScheme().equals("http")) {
+      return e.getMessage() + "; the address of an installed cluster begins with https://";
+    }
+    return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
   }
 }

@@ -51,7 +51,7 @@ public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> 
     } catch (IOException e) {
       if (TlsErrorClassifier.isUntrusted(e.getCause())) {
         throw CommandFailure.refused(
-            "%s answers for the cluster with a certificate of another authority, so no secret was sent: a proxy or firewall ends TLS; use the coordinator's own address and port, or let TLS pass unchanged"
+            "%s answers for the cluster with a certificate of another authority, so no secret was sent: a proxy or firewall ends TLS; add its authority to this machine's trust store, or let TLS pass unchanged"
                 .formatted(url),
             e);
       }

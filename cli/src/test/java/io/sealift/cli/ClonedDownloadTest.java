@@ -10,7 +10,6 @@ import io.sealift.client.transfer.AgentTransferPermit;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialExportFile;
 import io.sealift.client.transfer.TransferProgress;
-import io.sealift.net.dial.ProxySettings;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.message.TransferMode;
 import java.nio.file.Files;
@@ -80,7 +79,7 @@ class ClonedDownloadTest extends WithTransfers {
         AgentTransferPermit.of(
             ApiJson.decode(
                 ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
-            ProxySettings.NONE);
+            TestLogins.WITHOUT_TUNNELS);
     var download =
         new DiskDownload(
             new DiskDownload.DownloadSettings(

@@ -116,7 +116,7 @@ class SlowExportTest extends WithTransfers {
         AgentTransferPermit.of(
             ApiJson.decode(
                 ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
-            ProxySettings.NONE);
+            TestLogins.WITHOUT_TUNNELS);
     Path file = directory.resolve("out.raw.part");
     DiskDownload download =
         new DiskDownload(
@@ -158,7 +158,7 @@ class SlowExportTest extends WithTransfers {
         AgentTransferPermit.of(
             ApiJson.decode(
                 ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
-            ProxySettings.NONE);
+            TestLogins.WITHOUT_TUNNELS);
     AgentTransferPermit.OfferedDisk disk = honest.disks().get(0);
     // The wrong certificate makes the client ask for another offer.
     AgentTransferPermit first =

@@ -16,6 +16,7 @@ import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.TunnelAccess;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
@@ -131,6 +132,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
         .filter(
             agent ->
                 hub.isPresent()
+                    || agent.tunnel().filter(TunnelAccess::atHeadOffice).isPresent()
                     || settings
                         .kafka()
                         .bootstrapServers()
@@ -142,7 +144,8 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
                     agent.region(),
                     AgentDialers.of(agent),
                     Optional.of(agent.blockEndpoint().port()),
-                    agent.certificateSha256()))
+                    agent.certificateSha256(),
+                    agent.tunnel().map(any -> agent.agentId())))
         .toList();
   }
 

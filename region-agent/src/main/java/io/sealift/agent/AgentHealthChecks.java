@@ -73,7 +73,9 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
             results.addAll(
                 isCutOff
                     ? List.of(CheckResult.notChecked("port", "the ports of " + source.region()))
-                    : NetworkChecks.agent(source, ProxySettings.NONE));
+                    : NetworkChecks.agent(
+                        settings.headOffice().map(source::orThrough).orElse(source),
+                        ProxySettings.NONE));
           }
           return results;
         });

@@ -36,7 +36,8 @@ public record BrokerConfig(
           "broker.local-port",
           ConfigType.integer(1, 65_535),
           "A second port, on `localhost`. With it, the roles of this machine need neither"
-              + " `broker.host` nor the router. `sealift server init` chooses a free one.");
+              + " `broker.host` nor the router. Other sites forward the same port of their own"
+              + " `localhost` through the API's port. `sealift server init` chooses a free one.");
   private static final ConfigKey<Path> DATA =
       ConfigKey.required(
           "broker.data-directory", ConfigType.PATH, "Directory for the broker's data.");

@@ -1,5 +1,6 @@
 package io.sealift.app.doctor;
 
+import io.sealift.agent.HeadOfficeConfig;
 import io.sealift.agent.diagnosis.DiagnosticState;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialClusterLayout;
@@ -59,7 +60,8 @@ final class BugReport {
     List<String> lines = new ArrayList<>();
     for (ConfigKey<?> key : keys) {
       boolean isShown =
-          !key.type().equals(ConfigType.TEXT) || SHOWN_TEXTS.matcher(key.name()).matches();
+          !(key.type().equals(ConfigType.TEXT) || key.equals(HeadOfficeConfig.PROXY))
+              || SHOWN_TEXTS.matcher(key.name()).matches();
       values
           .find(key)
           .ifPresent(

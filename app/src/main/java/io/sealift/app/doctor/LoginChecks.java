@@ -6,13 +6,14 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.site.KnownSitesCache;
 import io.sealift.client.site.SiteClient;
 import io.sealift.model.RegionId;
-import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
+import io.sealift.net.dial.Urls;
 import io.sealift.net.http.HttpTarget;
+import io.sealift.net.tunnel.TunnelException;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.NetworkChecks;
 import io.sealift.protocol.api.RefusalReason;
@@ -47,7 +48,7 @@ record LoginChecks(
     new KnownSitesCache(client, environment)
         .known()
         .ifPresent(known -> known.sites().forEach(site -> sites.put(site.region(), site.agents())));
-    List<CheckResult> results = new ArrayList<>(api(client.server()));
+    List<CheckResult> results = new ArrayList<>(api(client));
 
     String key = "access key " + settings.accessKey().id();
     if (results.stream().anyMatch(CheckResult::hasFailed)) {
@@ -79,7 +80,8 @@ record LoginChecks(
             ofRegion.forEach(
                 agent -> {
                   boolean isNeeded =
-                      agent.endpoint().host().equals(settings.endpoint().getHost())
+                      agent.tunnel().orElse(false)
+                              || agent.endpoint().host().equals(settings.endpoint().getHost())
                           ? !hasFailed
                           : sites.size() == 1;
                   list.startAll(
@@ -94,7 +96,8 @@ record LoginChecks(
     return results;
   }
 
-  private List<CheckResult> api(HttpTarget server) {
+  private List<CheckResult> api(ApiClient client) throws IOException {
+    HttpTarget server = client.server();
     Dialer dialer = server.dialer();
     DialRoute way;
     try (DialedConnection dialed =
@@ -103,18 +106,27 @@ record LoginChecks(
             : dialer.open(TIMEOUT)) {
       way = dialed.way();
     } catch (IOException e) {
-      boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
+      try {
+        if (client.tunnels().switchesAfter(server, e)) {
+          return api(client);
+        }
+      } catch (TunnelException noTunnel) {
+        return List.of(NetworkChecks.refusedByProxy("the API", noTunnel));
+      }
+      boolean hasProxy = !dialer.ways().get(0).isDirect();
       boolean lacksName = TlsErrorClassifier.hasWrongName(e);
       if ((TlsErrorClassifier.isUntrusted(e) || lacksName)
           && (hasProxy || !settings.hasAuthorities())) {
         return List.of(
             CheckResult.failed(
                 "certificate",
-                "this machine does not trust the certificate at " + dialer.endpoint(),
+                "this machine does not trust the certificate at "
+                    + Urls.server(settings.endpoint()),
                 (settings.certificates().isEmpty()
                         ? "name the cluster's ca.pem in SEALIFT_CA"
                         : "get a new login if the cluster has a new authority")
-                    + ", and exempt the address from TLS inspection"));
+                    + "; behind a proxy with TLS inspection, add its authority to this machine's"
+                    + " trust store"));
       }
       return hasProxy
           ? List.of(NetworkChecks.refusedByProxy("the API", e))
@@ -144,8 +156,9 @@ record LoginChecks(
             line.check(),
             line.text().text(),
             line.remedy().orElseThrow().text()
-                + ". In the head office's own LAN, the router may forward only from the outside:"
-                + " put the name with the LAN address into /etc/hosts")
+                + ". Behind a proxy, set HTTPS_PROXY. In the head office's own LAN, the router may"
+                + " forward only from the outside: put the name with the LAN address into"
+                + " /etc/hosts")
         : line;
   }
 
@@ -165,9 +178,10 @@ record LoginChecks(
     return NetworkChecks.agent(
         new NetworkChecks.AgentAddress(
             region,
-            new AgentDialers(agent.endpoint(), agent.others()),
+            client.tunnels().agent(agent.endpoint(), agent.others(), agent.tunnel()),
             greeting.blockPort(),
-            greeting.certificateSha256()),
+            greeting.certificateSha256(),
+            Optional.empty()),
         client.proxies());
   }
 

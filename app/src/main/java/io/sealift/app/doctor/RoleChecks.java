@@ -5,6 +5,7 @@ import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.diagnosis.DiagnosticState;
 import io.sealift.app.broker.BrokerConfig;
+import io.sealift.app.layout.HeadOfficeRoles;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialClusterLayout;
@@ -109,7 +110,11 @@ final class RoleChecks {
         switch (role) {
           case KAFKA -> kafka(file, BrokerConfig.of(values));
           case COORDINATOR -> coordinator(file, CoordinatorSettings.of(values));
-          case AGENT -> agent(file, RegionAgentConfig.of(values));
+          case AGENT ->
+              agent(
+                  file,
+                  RegionAgentConfig.of(
+                      values, isTrial ? Optional.empty() : HeadOfficeRoles.coordinatorUrl(file)));
         }
       } catch (AccessDeniedException e) {
         list.add(CheckRunner.unfinished("settings", source, e));

@@ -4,7 +4,6 @@ import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.operations.backup.BackupContents;
-import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.CertificateDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,14 +48,11 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
    * no standard settings file, as in a container, only its certificate authority is selected.
    */
   public static BackedUpSiteFiles of(CoordinatorSettings coordinator, Optional<Path> config) {
-    Optional<Path> site =
-        config
-            .map(Directories::of)
-            .filter(
-                directory ->
-                    Role.COORDINATOR.fileIn(directory).equals(config.get().toAbsolutePath()));
     return new BackedUpSiteFiles(
-        site.map(directory -> Map.of(SETTINGS, MachineLayout.in(directory))).orElse(Map.of()),
+        config
+            .flatMap(Role.COORDINATOR::siteOf)
+            .map(site -> Map.of(SETTINGS, site))
+            .orElse(Map.of()),
         coordinator.authority().map(CertificateAuthoritySettings::directory));
   }
 

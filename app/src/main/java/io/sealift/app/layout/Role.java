@@ -8,6 +8,7 @@ import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigReader;
 import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -45,6 +46,14 @@ public enum Role {
 
   public Path fileIn(Path directory) {
     return directory.resolve(command + ".properties");
+  }
+
+  /** Returns the site that has this settings file, if the file has the role's standard name. */
+  Optional<MachineLayout> siteOf(Path config) {
+    Path directory = Directories.of(config);
+    return fileIn(directory).equals(config.toAbsolutePath())
+        ? Optional.of(MachineLayout.in(directory))
+        : Optional.empty();
   }
 
   public static List<Path> filesIn(Path directory) {

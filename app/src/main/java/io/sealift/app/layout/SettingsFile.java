@@ -9,6 +9,7 @@ import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.file.ClasspathResources;
+import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -35,6 +36,8 @@ public final class SettingsFile {
   public static final String AGENT_ID = "agent.id";
   public static final String HOST = "agent.advertised-host";
   public static final String KAFKA = "kafka.bootstrap-servers";
+
+  private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
   private final Role role;
   private final MachineLayout layout;
@@ -167,9 +170,13 @@ public final class SettingsFile {
   public void requireFreePorts() throws IOException, CommandFailure {
     List<String> problems = new ArrayList<>();
     for (String name : ports()) {
-      if (isNew && !FreePortFinder.isFree(Integer.parseInt(get(name)))) {
+      int port = Integer.parseInt(get(name));
+      // The services' user may bind a privileged port only inside the coordinator's unit.
+      if (isNew && !EffectiveUser.asRoot(() -> FreePortFinder.isFree(port))) {
+        boolean needsRoot = port < FIRST_UNPRIVILEGED_PORT && !EffectiveUser.startedAsRoot();
         problems.add(
-            "port %s is in use: stop its program, or add --set %s=PORT".formatted(get(name), name));
+            "port %d is in use%s: stop its program, or add --set %s=PORT"
+                .formatted(port, needsRoot ? " or needs root" : "", name));
       }
     }
     if (!problems.isEmpty()) {
@@ -181,7 +188,7 @@ public final class SettingsFile {
    * Checks the settings against the systemd sandbox of the package's services.
    *
    * @throws CommandFailure with {@code USAGE} for a directory that is inaccessible in the sandbox,
-   *     or a port below 1024
+   *     or a port below 1024 of another role than the coordinator
    */
   public void requireAllowed() throws IOException, CommandFailure {
     if (!layout.isPackage()) {
@@ -191,9 +198,10 @@ public final class SettingsFile {
     requireVisible(backupDirectory().stream().toList());
     for (String name : ports()) {
       int port = Integer.parseInt(get(name));
-      if (port > 0 && port < 1024) {
+      if (port > 0 && port < FIRST_UNPRIVILEGED_PORT && role != Role.COORDINATOR) {
         throw CommandFailure.usage(
-            "%s: the services need a port above 1023; forward port %d to it".formatted(name, port));
+            "%s: this service needs a port above 1023; forward port %d to it"
+                .formatted(name, port));
       }
     }
   }

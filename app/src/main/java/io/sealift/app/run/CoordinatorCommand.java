@@ -1,6 +1,7 @@
 package io.sealift.app.run;
 
 import io.sealift.app.layout.BackedUpSiteFiles;
+import io.sealift.app.layout.HeadOfficeRoles;
 import io.sealift.app.layout.Role;
 import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.report.CommandFailure;
@@ -26,7 +27,8 @@ public final class CoordinatorCommand extends ForegroundServiceCommand {
 
   @Override
   RunningRole start(ConfigValues values) throws IOException, InterruptedException, CommandFailure {
-    CoordinatorSettings settings = CoordinatorSettings.of(values);
+    CoordinatorSettings settings =
+        CoordinatorSettings.of(values, HeadOfficeRoles.targets(config()));
     try {
       Coordinator coordinator =
           Coordinator.start(

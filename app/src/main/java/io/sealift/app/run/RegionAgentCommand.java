@@ -5,6 +5,7 @@ import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.app.layout.HeadOfficeRoles;
 import io.sealift.app.layout.Role;
 import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.report.CommandFailure;
@@ -30,8 +31,9 @@ public final class RegionAgentCommand extends ForegroundServiceCommand {
   }
 
   @Override
-  RunningRole start(ConfigValues values) throws InterruptedException, CommandFailure {
-    RegionAgentSettings settings = RegionAgentConfig.of(values);
+  RunningRole start(ConfigValues values) throws IOException, InterruptedException, CommandFailure {
+    RegionAgentSettings settings =
+        RegionAgentConfig.of(values, HeadOfficeRoles.coordinatorUrl(config()));
     // The forwarder lives as long as the process, because an agent that cannot start reports why.
     var unused =
         settings

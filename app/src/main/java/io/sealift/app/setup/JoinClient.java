@@ -6,7 +6,6 @@ import io.sealift.client.PinnedCoordinatorEndpoint;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.RecoveryKey;
-import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.Remedy;
@@ -85,7 +84,7 @@ record JoinClient(
     } catch (IOException e) {
       if (TlsErrorClassifier.isUntrusted(e.getCause())) {
         throw CommandFailure.refused(
-            "%s has no certificate of this site's cluster for that name; copy the line that the server has printed, and use no proxy that ends TLS"
+            "%s has no certificate of this site's cluster for that name; copy the line that the server has printed; if a proxy ends TLS, add its authority to this machine's trust store"
                 .formatted(url),
             e);
       }
@@ -99,14 +98,16 @@ record JoinClient(
         || e.getCause() instanceof SocketTimeoutException
         || e.getCause() instanceof UnknownHostException) {
       return new IOException(
-          "cannot reach %s: check the name, and open this port for this machine".formatted(url), e);
+          "cannot reach %s: check the name, and open this port for this machine; if it needs a proxy, set HTTPS_PROXY, after sudo if you use that"
+              .formatted(url),
+          e);
     }
     return e;
   }
 
   private static CommandFailure anotherAuthority(URI url) {
     return CommandFailure.refused(
-        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again, and let no firewall inspect TLS on this port"
+        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
             .formatted(url));
   }
 
@@ -132,8 +133,8 @@ record JoinClient(
         key.key());
   }
 
-  Optional<RecoveryKeys> recoveryKeys() throws IOException, InterruptedException {
-    return server.call(SiteApi.GET_AUTHORITY).recoveryKeys();
+  SiteApi.AuthorityJson cluster() throws IOException, InterruptedException {
+    return server.call(SiteApi.GET_AUTHORITY);
   }
 
   /**

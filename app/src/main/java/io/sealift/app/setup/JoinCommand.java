@@ -14,11 +14,8 @@ import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
-import io.sealift.model.RegionId;
 import io.sealift.model.release.NewerFormatDetector;
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.net.dial.ProxySettings;
-import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.api.SiteApi;
@@ -71,7 +68,7 @@ public final class JoinCommand extends Subcommand {
       paramLabel = "TOKEN",
       description =
           "From 'sealift region add'; - for standard input. Without it, a site that has joined only"
-              + " takes the server's new address, or a new --host.")
+              + " takes the server's present addresses, a new HTTPS_PROXY, or a new --host.")
   private @Nullable String tokenText;
 
   @Option(
@@ -145,9 +142,10 @@ public final class JoinCommand extends Subcommand {
     }
     setHost(agent);
     List<X509Certificate> trusted = layout.agentCertificate().authorities();
-    SiteApi.AuthorityJson cluster = JoinClient.clusterAt(server, trusted, environment());
-    agent.set(SettingsFile.KAFKA, cluster.kafka());
-    String own = ownAddress(agent, server);
+    HeadOfficeRoute route =
+        HeadOfficeRoute.of(layout, agent, server, options.given(), environment());
+    SiteApi.AuthorityJson cluster = JoinClient.clusterAt(server, trusted, route.environment());
+    var local = route.configure(cluster, printout::line);
     RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
     String region = agent.get(SettingsFile.REGION);
     SystemdServices services = new SystemdServices(layout);
@@ -156,7 +154,7 @@ public final class JoinCommand extends Subcommand {
         SiteLoginStore.of(environment(), layout, region, printout::line).move(server);
       }
       agent.save();
-      KafkaIpVersion.save(layout, own);
+      KafkaIpVersion.save(layout, local.ofKafkaClients());
       if (services.canStart()) {
         services.run("restart", agent);
       }
@@ -167,7 +165,7 @@ public final class JoinCommand extends Subcommand {
             ? Optional.empty()
             : Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
     String id = agent.get(SettingsFile.AGENT_ID);
-    String address = address(agent, own);
+    String address = address(agent, local.own());
     printout.result(
         new Joined(
             region, id, address, start.isEmpty(), Optional.empty(), start, Optional.empty()));
@@ -176,22 +174,6 @@ public final class JoinCommand extends Subcommand {
   private void setHost(SettingsFile agent) throws CommandFailure {
     if (host != null) {
       agent.set(SettingsFile.HOST, HostOptionParser.host(host, "this machine"));
-    }
-  }
-
-  /** Returns this machine's address on its way to Kafka. Fails if Kafka is unreachable. */
-  private String ownAddress(SettingsFile agent, URI server) throws IOException {
-    try {
-      return KafkaReachability.ownAddress(agent.get(SettingsFile.KAFKA));
-    } catch (IOException e) {
-      if (new ProxySettings(environment()).proxyFor(server).isEmpty()) {
-        throw e;
-      }
-      throw new IOException(
-          e.getMessage()
-              + ". An agent uses no proxy, so a site that has only a proxy is unsupported;"
-              + " connect it with a VPN",
-          e);
     }
   }
 
@@ -243,13 +225,17 @@ public final class JoinCommand extends Subcommand {
     setHost(agent);
     StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment());
     JoinKeyPair key = JoinKeyPair.of(layout.agentCertificate(), token);
-    JoinClient client = JoinClient.connect(server, token, key.key(), environment());
+    HeadOfficeRoute route =
+        HeadOfficeRoute.of(layout, agent, server, options.given(), environment());
+    JoinClient client = JoinClient.connect(server, token, key.key(), route.environment());
     JoinStatusJson status = client.status();
     requireSameCluster(layout, agent, status.region().value(), client.authorities());
-    configure(agent, status, token);
-    String own = ownAddress(agent, server);
+    agent.nameAgent(
+        status.region(), AgentId.of(status.region(), token.id().substring(0, ID_CHARACTERS)));
+    SiteApi.AuthorityJson cluster = client.cluster();
+    var local = route.configure(cluster, printout::line);
     agent.requireFreePorts();
-    RecoveryKeyPinning pin = RecoveryKeyPinning.of(agent, client.recoveryKeys(), force).checked();
+    RecoveryKeyPinning pin = RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).checked();
     List<String> lost =
         store.check(1, new JoinPreconditions(agent, status, force, lineKey.isPresent())::lostParts);
     Optional<SiteLoginStore> login = Optional.empty();
@@ -257,7 +243,8 @@ public final class JoinCommand extends Subcommand {
       try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
         login =
             Optional.of(
-                SiteLoginStore.of(environment(), layout, status.region().value(), printout::line));
+                SiteLoginStore.of(
+                    route.environment(), layout, status.region().value(), printout::line));
         client = client.asking(login.get().prepare(token));
       }
     }
@@ -283,9 +270,9 @@ public final class JoinCommand extends Subcommand {
     }
     pin.save(printout);
     agent.save();
-    KafkaIpVersion.save(layout, own);
+    KafkaIpVersion.save(layout, local.ofKafkaClients());
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
-      finish(new SystemdServices(layout), agent, address(agent, own), client, lost, saved);
+      finish(new SystemdServices(layout), agent, address(agent, local.own()), client, lost, saved);
     }
   }
 
@@ -322,15 +309,6 @@ public final class JoinCommand extends Subcommand {
           "%s has a certificate of another cluster; if it is the same cluster with a new authority, add --force"
               .formatted(old.directory()));
     }
-  }
-
-  private void configure(SettingsFile agent, JoinStatusJson status, JoinToken token)
-      throws IOException, CommandFailure {
-    RegionId region = status.region();
-    if (!options.given().has(SettingsFile.KAFKA)) {
-      agent.set(SettingsFile.KAFKA, status.kafka());
-    }
-    agent.nameAgent(region, AgentId.of(region, token.id().substring(0, ID_CHARACTERS)));
   }
 
   private void finish(
@@ -393,7 +371,7 @@ public final class JoinCommand extends Subcommand {
     if (links.stream()
         .anyMatch(link -> link.problem().isPresent() && link.source().value().equals(region))) {
       printout.line(
-          "%s can receive images. It needs open ports only to send them.".formatted(region));
+          "%s can receive images, also while other sites cannot reach it.".formatted(region));
     }
     return links;
   }

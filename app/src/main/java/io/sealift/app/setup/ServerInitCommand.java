@@ -97,7 +97,10 @@ public final class ServerInitCommand extends Subcommand {
     SavedContexts contexts = EffectiveUser.asRoot(() -> SavedContexts.of(environment()));
     ServerSetup server = ServerSetup.of(layout, host, own);
     URI oldUrl = ClientSettings.endpoint("--host", server.asSaved().url());
+    List<String> oldAddresses = server.addressesOfSites();
     server.apply(options.given());
+    boolean sitesMustFollow =
+        !server.coordinator().isNew() && !oldAddresses.equals(server.addressesOfSites());
     server.requireAuthority();
     for (SettingsFile role : server.roles()) {
       role.requireFreePorts();
@@ -110,7 +113,13 @@ public final class ServerInitCommand extends Subcommand {
       layout.createDirectories(role.directories());
     }
     store.save(printout::line);
-    server.move(own, spec().root().name()).forEach(printout::line);
+    List<String> moved = server.move(own, spec().root().name());
+    moved.forEach(printout::line);
+    if (sitesMustFollow && moved.isEmpty()) {
+      printout.line(
+          "The address for sites has changed. Each other site must now run: %s join %s"
+              .formatted(spec().root().name(), ShellQuoting.quoted(server.joinUrl())));
+    }
     server.createCertificates(own, newAuthority);
     for (SettingsFile role : server.roles()) {
       role.save();
@@ -179,7 +188,7 @@ public final class ServerInitCommand extends Subcommand {
     if (newRecoveryKey) {
       printout.line(
           "Each other site must now run: %s join %s --force"
-              .formatted(program, ShellQuoting.quoted(server.url())));
+              .formatted(program, ShellQuoting.quoted(server.joinUrl())));
     }
     printout.line("Console:     %s/console/".formatted(server.url()));
     printout.line("Add a site:  %s region add NAME".formatted(program));

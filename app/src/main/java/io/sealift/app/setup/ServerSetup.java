@@ -166,9 +166,14 @@ public record ServerSetup(
     }
     requireAuthority();
     // Does the broker answer only at the old host? If that is 127.0.0.1, it listens nowhere else.
-    boolean isSilent = !old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers();
-    // Fail only for loopback: a public name that fails from here may still work from outside.
-    if (isSilent && Loopback.isLoopback(host)) {
+    // Ask only for loopback, because a firewall may close Kafka's port at a public name.
+    boolean isSilent =
+        Loopback.isLoopback(host)
+            && !old.equals("127.0.0.1")
+            && asSaved().brokerAnswers()
+            && !brokerAnswers();
+
+    if (isSilent) {
       throw CommandFailure.refused(
           "--host: %s does not lead to this server's Kafka; check the name and the firewall"
               .formatted(brokerAddress()));
@@ -193,12 +198,8 @@ public record ServerSetup(
     return List.of(
         "The server is now %s. If %s no longer points here, users and CI jobs need the new name, and each other site must run:"
             .formatted(host, old),
-        "  %s join %s".formatted(program, ShellQuoting.quoted(url())),
-        "Each hypervisor must log in again, and then repeat its 'image follow' commands."
-            + (isSilent
-                ? "\n%s does not answer from here; check it from another site."
-                    .formatted(brokerAddress())
-                : ""));
+        "  %s join %s".formatted(program, ShellQuoting.quoted(joinUrl())),
+        "Each hypervisor must log in again, and then repeat its 'image follow' commands.");
   }
 
   private boolean brokerAnswers() {
@@ -222,7 +223,20 @@ public record ServerSetup(
 
   /** The address of the API. */
   public String url() throws IOException {
-    return "https://%s:%s".formatted(Endpoint.inUrl(host), coordinator.get(API_PORT));
+    return "https://%s:%s"
+        .formatted(Endpoint.inUrl(host), coordinator.get(API_PORT))
+        .replaceFirst(":443$", "");
+  }
+
+  /** The address of the API for other sites, which may be that of a reverse proxy. */
+  String joinUrl() throws IOException {
+    String given = coordinator.get(CertificateAuthoritySettings.JOIN_URL.name());
+    return given.isEmpty() ? url() : given;
+  }
+
+  /** The addresses that a site saves when it joins. It must join again if one of them changes. */
+  List<String> addressesOfSites() throws IOException {
+    return List.of(joinUrl(), localBroker());
   }
 
   String brokerAddress() throws IOException {

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.diagnosis.DiagnosticStateStore;
 import io.sealift.app.Sealift;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.setup.ServerSetup;
+import io.sealift.model.RegionId;
 import io.sealift.operations.doctor.RecentLogBuffer;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.schedule.SystemRuntime;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -19,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The doctor on machines whose services do not run. */
 class DoctorCommandTest {
@@ -141,5 +148,48 @@ class DoctorCommandTest {
         .contains("agent.region = south", "a server has repeated", "HTTPS_PROXY")
         .doesNotContain("PLANTED");
     assertThat(Files.getPosixFilePermissions(work.resolve("report"))).isEqualTo(AtomicFile.PRIVATE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "407, Basic realm=x, check the user and password",
+    "407, NTLM, asks for NTLM",
+    "403, none, allow CONNECT to port 8080"
+  })
+  void aProxyInTheWayOfAnAgentIsNamedWithoutItsPassword(int status, String scheme, String finding)
+      throws Exception {
+    RegionId south = new RegionId("south");
+    MachineLayout layout = MachineLayout.in(work);
+    ServerSetup site = ServerSetup.of(layout, "north.example", south);
+    site.createCertificates(south, false);
+    Vertx vertx = Vertx.vertx();
+    try {
+      int port =
+          vertx
+              .createHttpServer()
+              .requestHandler(
+                  request ->
+                      request
+                          .response()
+                          .setStatusCode(status)
+                          .putHeader("Proxy-Authenticate", scheme)
+                          .end())
+              .listen(0)
+              .await()
+              .actualPort();
+      site.agent().set(SettingsFile.KAFKA, "localhost:1");
+      site.agent().set("agent.head-office", "https://north.example:8080");
+      site.agent().set("agent.proxy", "shop:Pw-7@127.0.0.1:" + port);
+      site.agent().save();
+      Path report = work.resolve("report");
+
+      assertThat(
+              failing("doctor", "--json", "--dir", work.toString(), "--report", report.toString()))
+          .contains("Kafka at north.example:8080", "proxy 127.0.0.1:" + port, finding)
+          .doesNotContain("Pw-7");
+      assertThat(report).content().contains("agent.proxy").doesNotContain("Pw-7");
+    } finally {
+      vertx.close().await();
+    }
   }
 }

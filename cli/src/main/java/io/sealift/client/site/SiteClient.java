@@ -1,6 +1,7 @@
 package io.sealift.client.site;
 
 import io.sealift.client.ApiClient;
+import io.sealift.client.ClientTunnels;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.KnownSitesCache.SavedSite;
@@ -12,7 +13,6 @@ import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
-import io.sealift.net.dial.ProxySettings;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
@@ -25,7 +25,6 @@ import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.HostApi.OfflineStatus;
 import io.sealift.protocol.view.HostApi.SiteImages;
 import io.sealift.protocol.view.SiteImage;
-import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -43,31 +42,24 @@ import javax.net.ssl.SSLException;
 public final class SiteClient {
   private final SavedSite saved;
   private final AccountId account;
-  private final AccessKey key;
-  private final ProxySettings proxies;
+  private final ClientTunnels login;
   private final UserMessages notes;
   private final AtomicBoolean isAlone = new AtomicBoolean();
   private volatile Optional<SiteConnection> connection = Optional.empty();
 
   private record Reply<A>(SiteConnection from, A answer) {}
 
-  SiteClient(
-      SavedSite saved,
-      AccountId account,
-      AccessKey key,
-      ProxySettings proxies,
-      UserMessages notes) {
-    this.proxies = proxies;
+  SiteClient(SavedSite saved, AccountId account, ClientTunnels login, UserMessages notes) {
     this.saved = saved;
     this.account = account;
-    this.key = key;
+    this.login = login;
     this.notes = notes;
   }
 
   /** Authenticates an agent as a member of the region, and returns its handshake response. */
   public static HostApi.Greeting greet(RegionId region, SiteAgentJson agent, ApiClient client)
       throws IOException, InterruptedException {
-    return SiteConnection.greet(region, agent, client.accessKey(), client.proxies()).greeting();
+    return SiteConnection.greet(region, agent, client.tunnels()).greeting();
   }
 
   public String region() {
@@ -86,7 +78,7 @@ public final class SiteClient {
   boolean answers() throws InterruptedException {
     for (SiteAgentJson agent : saved.agents()) {
       try {
-        var unused = SiteConnection.greet(saved.region(), agent, key, proxies);
+        var unused = SiteConnection.greet(saved.region(), agent, login);
         return true;
       } catch (IOException e) {
         // Ignore this agent's failure, and try the next agent.
@@ -167,7 +159,8 @@ public final class SiteClient {
         reply.answer().transfer(),
         disks,
         Optional.empty(),
-        reply.from().agent().others());
+        reply.from().agent().others(),
+        reply.from().agent().tunnel());
   }
 
   private static SiteImage granted(SiteImage entry) throws RestFailure {
@@ -212,7 +205,7 @@ public final class SiteClient {
     Collections.shuffle(agents);
     for (SiteAgentJson agent : agents) {
       try {
-        SiteConnection greeted = SiteConnection.greet(saved.region(), agent, key, proxies);
+        SiteConnection greeted = SiteConnection.greet(saved.region(), agent, login);
         note(greeted.greeting().alone());
         connection = Optional.of(greeted);
         return new Reply<>(greeted, greeted.call(route, request));

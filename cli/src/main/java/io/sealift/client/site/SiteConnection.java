@@ -1,15 +1,14 @@
 package io.sealift.client.site;
 
 import io.sealift.client.ApiJson;
+import io.sealift.client.ClientTunnels;
 import io.sealift.client.RestFailure;
 import io.sealift.client.UpgradeNeededException;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
-import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
-import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
@@ -19,7 +18,6 @@ import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.Greeting;
-import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -52,12 +50,15 @@ record SiteConnection(
    * Performs mutual authentication with an agent. First verifies the agent's TLS certificate with
    * the cached agent key, and only then answers the agent's challenge.
    */
-  static SiteConnection greet(
-      RegionId region, SiteAgentJson agent, AccessKey key, ProxySettings proxies)
+  static SiteConnection greet(RegionId region, SiteAgentJson agent, ClientTunnels login)
       throws IOException, InterruptedException {
     List<DialRoute> left =
         new ArrayList<>(
-            new AgentDialers(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
+            login
+                .agent(agent.endpoint(), agent.others(), agent.tunnel())
+                .control()
+                .orThrough(login.proxies())
+                .ways());
     List<IOException> problems = new ArrayList<>();
     while (true) {
       // Try each address until the peer proves that it is the agent. An address from another of the
@@ -73,7 +74,7 @@ record SiteConnection(
         HttpTarget server =
             anybody.pinnedTo(
                 LeafCertificateChecker.pinned(greeting.certificateSha256()).getSocketFactory());
-        HostAccessKeyProof proof = HostAccessKeyProof.of(key, region, greeting.challenge());
+        HostAccessKeyProof proof = HostAccessKeyProof.of(login.key(), region, greeting.challenge());
         if (HostAccessKeyProof.parse(proof.text()).isEmpty()) {
           throw new IOException("its greeting is malformed");
         }

@@ -323,7 +323,7 @@ public final class SiteRequestRouter {
   private SiteClient site(SavedSite site) {
     AccountId account = saved.known().orElseThrow().session().accountId();
     return sites.computeIfAbsent(
-        site, any -> new SiteClient(site, account, client.accessKey(), client.proxies(), notes));
+        site, any -> new SiteClient(site, account, client.tunnels(), notes));
   }
 
   private SiteClient nearby(IOException problem) throws IOException, InterruptedException {

@@ -24,6 +24,7 @@ import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
+import io.sealift.net.tunnel.TunnelException;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.MessageFormatException;
@@ -305,7 +306,10 @@ public final class AgentClient {
       if (!(e instanceof ProxyException || e instanceof SocketTimeoutException)) {
         PathFaultDetector.requireNone(e, server.dialer(), PortKind.CONTROL, server.trust());
       }
-      if (call.isConnected() || e instanceof SSLException || e instanceof ProxyException) {
+      if (call.isConnected()
+          || e instanceof SSLException
+          || e instanceof ProxyException
+          || e instanceof TunnelException) {
         throw e;
       }
       throw new IOException(

@@ -1,6 +1,7 @@
 package io.sealift.client.transfer;
 
 import io.sealift.client.ApiClient;
+import io.sealift.client.ClientTunnels;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
@@ -79,14 +80,14 @@ public record AgentTransferPermit(
 
   /** Asks a coordinator where to upload the disks of an import. */
   public static Source ofUpload(ApiClient client, String jobId) {
-    return () -> of(client.call(TransferApi.UPLOAD_IMPORT.of(jobId)), client.proxies());
+    return () -> of(client.call(TransferApi.UPLOAD_IMPORT.of(jobId)), client.tunnels());
   }
 
-  public static AgentTransferPermit of(DownloadJson answer, ProxySettings proxies)
+  public static AgentTransferPermit of(DownloadJson answer, ClientTunnels tunnels)
       throws IOException {
     return of(
-        new AgentDialers(answer.endpoint(), answer.others()),
-        proxies,
+        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel()),
+        tunnels.proxies(),
         answer.certificateSha256(),
         answer.disks().stream()
             .map(
@@ -99,11 +100,11 @@ public record AgentTransferPermit(
                         Set.of())));
   }
 
-  private static AgentTransferPermit of(UploadJson answer, ProxySettings proxies)
+  private static AgentTransferPermit of(UploadJson answer, ClientTunnels tunnels)
       throws IOException {
     return of(
-        new AgentDialers(answer.endpoint(), answer.others()),
-        proxies,
+        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel()),
+        tunnels.proxies(),
         answer.certificateSha256(),
         answer.disks().stream()
             .map(

@@ -129,7 +129,7 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
   }
 
   public AgentTransferPermit offer(DownloadJson answer) throws IOException {
-    return AgentTransferPermit.of(answer, sites.client().proxies());
+    return AgentTransferPermit.of(answer, sites.client().tunnels());
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureException;
 import io.sealift.net.dial.ProxyException;
+import io.sealift.net.tunnel.TunnelException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
@@ -207,6 +208,7 @@ final class SegmentTransferRunner {
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
         if (hopeless == FEW_ATTEMPTS
             || (e instanceof ProxyException proxy && proxy.isRefusal())
+            || (e instanceof TunnelException tunnel && tunnel.isRefusal())
             || attempt == maxAttempts
             || (attempt > 1 && hasStoodFor(timeout))) {
           throw e;

@@ -32,7 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 class KnownSitesCacheTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final List<SiteAgentJson> AGENTS =
-      List.of(new SiteAgentJson(new Endpoint("agent", 8443), "agent-key", Optional.empty()));
+      List.of(
+          new SiteAgentJson(
+              new Endpoint("agent", 8443), "agent-key", Optional.empty(), Optional.empty()));
 
   @TempDir Path home;
 

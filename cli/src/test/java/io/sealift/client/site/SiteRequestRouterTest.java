@@ -110,7 +110,10 @@ class SiteRequestRouterTest {
     return new SiteJson(
         region,
         Stream.of(ports)
-            .map(port -> new SiteAgentJson(new Endpoint("127.0.0.1", port), key, Optional.empty()))
+            .map(
+                port ->
+                    new SiteAgentJson(
+                        new Endpoint("127.0.0.1", port), key, Optional.empty(), Optional.empty()))
             .toList(),
         Optional.empty(),
         Optional.empty());
@@ -219,7 +222,8 @@ class SiteRequestRouterTest {
         new SiteAgentJson(
             new Endpoint("127.0.0.1", server.getAddress().getPort()),
             AGENT.verifier().encoded().get(0),
-            Optional.of(others));
+            Optional.of(others),
+            Optional.empty());
     new KnownSitesCache(sites.client(), environment)
         .save(
             KnownSitesCacheTest.answer(

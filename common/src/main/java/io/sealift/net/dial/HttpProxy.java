@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +19,9 @@ import java.util.regex.Pattern;
 public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
   private static final int MAX_HEAD_CHARS = 16 << 10;
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
+
+  private static final Pattern SCHEME =
+      Pattern.compile("(?im)(?:^Proxy-Authenticate:|,) *(Basic|NTLM|Negotiate|Digest)\\b");
 
   static HttpProxy of(URI url) {
     return new HttpProxy(
@@ -33,7 +37,18 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
     String login = authorization.map(value -> "Proxy-Authorization: " + value + "\r\n").orElse("");
     String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + login + "\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-    int status = readStatus(socket.getInputStream());
+    String head = readHead(socket.getInputStream());
+    int status = statusOf(head);
+    List<String> schemes =
+        SCHEME.matcher(head).results().map(found -> found.group(1)).distinct().toList();
+    if (status == 407
+        && !schemes.isEmpty()
+        && schemes.stream().noneMatch("Basic"::equalsIgnoreCase)) {
+      throw new ProxyException(
+          "the proxy %s asks for %s, but Sealift supports only Basic authentication; let the proxy pass %s without a login, or use a local relay such as Cntlm"
+              .formatted(this, String.join(" or ", schemes), target),
+          true);
+    }
     if (status == 407) {
       throw new ProxyException("%s (proxy %s)".formatted(ProxySettings.REFUSED, this), true);
     }
@@ -53,7 +68,7 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
    * Reads the proxy's response byte by byte, because the bytes after its headers belong to the
    * tunnel.
    */
-  private static int readStatus(InputStream answer) throws IOException {
+  private static String readHead(InputStream answer) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\n\n", head.length() - 2) < 0
         && head.indexOf("\n\r\n", head.length() - 3) < 0) {
@@ -63,6 +78,10 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
       }
       head.append((char) next);
     }
+    return head.toString();
+  }
+
+  private static int statusOf(String head) throws IOException {
     Matcher status = STATUS.matcher(head);
     if (!status.lookingAt()) {
       throw new IOException("it is no HTTP proxy");

@@ -53,11 +53,7 @@ public final class ProxySettings {
    *     repeat its value
    */
   public Optional<HttpProxy> proxyFor(URI target) throws IOException {
-    String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
-    // ALL_PROXY often names a SOCKS proxy for other programs, which must not fail our commands.
-    if (variable(name).isEmpty() && variable("ALL_PROXY").startsWith("http://")) {
-      name = "ALL_PROXY";
-    }
+    String name = variableFor(target);
     String value = variable(name);
     if (value.isEmpty() || isExempt(target)) {
       return Optional.empty();
@@ -75,6 +71,22 @@ public final class ProxySettings {
     throw new IOException(
         "%s: must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT; correct it, or add %s to NO_PROXY"
             .formatted(name, target.getHost()));
+  }
+
+  /**
+   * Returns the proxy variable's value for this URL, with its password, and despite {@code
+   * NO_PROXY}. Empty if none is set.
+   */
+  public String valueFor(URI target) {
+    return variable(variableFor(target));
+  }
+
+  private String variableFor(URI target) {
+    String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
+    // ALL_PROXY often names a SOCKS proxy for other programs, which must not fail our commands.
+    return variable(name).isEmpty() && variable("ALL_PROXY").startsWith("http://")
+        ? "ALL_PROXY"
+        : name;
   }
 
   private String variable(String name) {

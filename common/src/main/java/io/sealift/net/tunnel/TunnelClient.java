@@ -95,6 +95,15 @@ public record TunnelClient(
     return new Endpoint(url.getHost(), Urls.port(url));
   }
 
+  /** The proxy on the way to the head office. */
+  public Optional<HttpProxy> proxy() {
+    try {
+      return proxies.proxyFor(url);
+    } catch (IOException reportedByCheck) {
+      return Optional.empty();
+    }
+  }
+
   public Tunnel to(TunnelTarget target) {
     return new Route(this, target);
   }
@@ -135,7 +144,7 @@ public record TunnelClient(
   private Optional<NetworkPathFault> pathFault() {
     try {
       // Tunnels try both IP versions, so one is enough.
-      return proxies.proxyFor(url).isPresent()
+      return proxy().isPresent()
           ? Optional.empty()
           : new NetworkPathProbe(server(), PortKind.API, Optional.of(trust()))
               .fault()

@@ -86,10 +86,13 @@ public final class TunnelException extends IOException {
    * they count as absent.
    */
   public Backoff backoff() {
-    boolean lasts =
-        fault.cause() == Cause.NO_WEBSOCKETS
-            || fault.cause() == Cause.NOT_ADMITTED
-            || (getCause() instanceof ProxyException proxy && proxy.isRefusal());
-    return lasts ? Backoff.REFUSAL : Backoff.CONNECTION;
+    return isRefusal() ? Backoff.REFUSAL : Backoff.CONNECTION;
+  }
+
+  /** Whether the tunnel is forbidden, so that a retry helps only after a person has acted. */
+  public boolean isRefusal() {
+    return fault.cause() == Cause.NO_WEBSOCKETS
+        || fault.cause() == Cause.NOT_ADMITTED
+        || (getCause() instanceof ProxyException proxy && proxy.isRefusal());
   }
 }

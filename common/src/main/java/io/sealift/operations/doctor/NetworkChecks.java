@@ -1,5 +1,7 @@
 package io.sealift.operations.doctor;
 
+import io.sealift.model.AgentId;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
@@ -13,6 +15,9 @@ import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.kafka.KafkaPathProbe;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.tunnel.TunnelClient;
+import io.sealift.net.tunnel.TunnelException;
+import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
@@ -34,10 +39,30 @@ import javax.net.ssl.SSLSocketFactory;
  */
 public final class NetworkChecks {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final CheckResult HIDDEN_PATH =
+      CheckResult.notChecked("packet-size", "a proxy hides the path behind it");
 
-  /** An agent's addresses, and the hash of the TLS certificate that it must present. */
+  /**
+   * An agent's addresses, and the hash of the TLS certificate that it must present.
+   *
+   * @param tunnelTo the agent's id, if a site can reach it through a tunnel
+   */
   public record AgentAddress(
-      RegionId region, AgentDialers ports, Optional<Integer> blockPort, String certificateSha256) {}
+      RegionId region,
+      AgentDialers ports,
+      Optional<Integer> blockPort,
+      String certificateSha256,
+      Optional<AgentId> tunnelTo) {
+    /** Adds the tunnel to the routes, because an address from a file has only the direct ones. */
+    public AgentAddress orThrough(TunnelClient client) {
+      AgentDialers all =
+          tunnelTo
+              .map(id -> new QualifiedAgentId(region, id))
+              .map(name -> ports.orThrough(port -> client.to(TunnelTarget.ofAgent(name, port))))
+              .orElse(ports);
+      return new AgentAddress(region, all, blockPort, certificateSha256, tunnelTo);
+    }
+  }
 
   private NetworkChecks() {}
 
@@ -58,12 +83,36 @@ public final class NetworkChecks {
               "port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())));
     }
     Optional<NetworkPathFault> fault = KafkaPathProbe.fault(kafka);
+    if (kafka.tunnel().isPresent()) {
+      return kafkaThrough(kafka.tunnel().get(), fault);
+    }
     return fault.isEmpty() && KafkaPathProbe.needsLogin(kafka)
         ? List.of(
             CheckResult.notChecked(
                 "port",
                 "Kafka at %s takes connections, but answers only after a login".formatted(servers)))
         : lines("Kafka", servers, fault);
+  }
+
+  private static List<CheckResult> kafkaThrough(
+      TunnelClient tunnel, Optional<NetworkPathFault> fault) {
+    if (tunnel.proxy().isEmpty()) {
+      return lines("Kafka", tunnel.server().toString(), fault);
+    }
+    String port = "Kafka at " + tunnel.server();
+    return List.of(
+        fault
+            .map(found -> unreachable(port, found))
+            .orElseGet(
+                () ->
+                    CheckResult.ok(
+                        "port", port + " answers through the proxy " + tunnel.proxy().get())),
+        HIDDEN_PATH);
+  }
+
+  private static CheckResult unreachable(String what, NetworkPathFault fault) {
+    return CheckResult.failed(
+        "port", "cannot reach %s: %s".formatted(what, fault.finding()), fault.remedy());
   }
 
   private static boolean isValid(Path certificate) {
@@ -97,7 +146,7 @@ public final class NetworkChecks {
     } else {
       results.addAll(
           along(
-              agent.ports().block(way, agent.blockPort().get()).ways().get(0),
+              workingRoute(agent.ports().block(way, agent.blockPort().get())),
               block,
               PortKind.BLOCK,
               Optional.empty()));
@@ -105,24 +154,38 @@ public final class NetworkChecks {
     return results;
   }
 
+  /** Returns the route that a transfer would take, or the first one if none works. */
+  private static DialRoute workingRoute(Dialer dialer) {
+    if (dialer.ways().size() == 1) {
+      return dialer.ways().get(0);
+    }
+    try (DialedConnection dialed = dialer.open(TIMEOUT)) {
+      return dialed.way();
+    } catch (IOException explainedByTheCheck) {
+      return dialer.ways().get(0);
+    }
+  }
+
   /**
-   * Checks that a port is reachable on one route. Through a proxy, it only connects, and cannot
-   * test large packets.
+   * Checks that a port is reachable on one route. Through a proxy or a tunnel, it only connects,
+   * and cannot test large packets.
    *
    * @param what the port's name in messages, such as {@code the API}
    */
   public static List<CheckResult> along(
       DialRoute way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
-    if (way.proxy().isEmpty()) {
+    if (way.isDirect()) {
       return lines(
           what, way.endpoint().toString(), new NetworkPathProbe(way.endpoint(), kind, tls).fault());
     }
     try (DialedConnection dialed = new Dialer(List.of(way)).open(TIMEOUT)) {
-      return List.of(
-          CheckResult.ok(
-              "port",
-              "%s at %s answers through the proxy".formatted(what, dialed.way().endpoint())),
-          CheckResult.notChecked("packet-size", "a proxy hides the path behind it"));
+      return way.tunnel().isPresent()
+          ? List.of(CheckResult.ok("port", what + " answers through the head office's port"))
+          : List.of(
+              CheckResult.ok(
+                  "port",
+                  "%s at %s answers through the proxy".formatted(what, dialed.way().endpoint())),
+              HIDDEN_PATH);
     } catch (IOException e) {
       return List.of(refusedByProxy(what, e));
     }
@@ -135,7 +198,7 @@ public final class NetworkChecks {
    */
   public static List<CheckResult> explain(String what, NetworkPathProbe path, IOException failure) {
     if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-        .anyMatch(ProxyException.class::isInstance)) {
+        .anyMatch(cause -> cause instanceof ProxyException || cause instanceof TunnelException)) {
       return List.of(refusedByProxy(what, failure));
     }
     return lines(
@@ -149,7 +212,11 @@ public final class NetworkChecks {
                             Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
   }
 
+  /** Describes a connection that has failed at a proxy, or in a tunnel. */
   public static CheckResult refusedByProxy(String what, IOException failure) {
+    if (failure instanceof TunnelException tunnel) {
+      return unreachable(what + " through the head office's port", tunnel.fault());
+    }
     return CheckResult.failed(
         "port",
         "cannot reach %s: %s".formatted(what, failure.getMessage()),

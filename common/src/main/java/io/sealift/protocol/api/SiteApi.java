@@ -43,9 +43,19 @@ public final class SiteApi {
    * @param kafka the brokers' addresses, which a site needs after the head office has moved
    * @param recoveryKeys the public recovery keys, for a site to encrypt its backups to; absent
    *     until the cluster has a recovery key
+   * @param tunnel present if sites can reach the head office through the API's port
    */
   public record AuthorityJson(
-      String certificates, String kafka, Optional<RecoveryKeys> recoveryKeys) {}
+      String certificates,
+      String kafka,
+      Optional<RecoveryKeys> recoveryKeys,
+      Optional<TunnelJson> tunnel) {}
+
+  /**
+   * @param kafkaPort the port of {@code localhost} that a site forwards to Kafka; absent if sites
+   *     must connect to Kafka directly
+   */
+  public record TunnelJson(Optional<Integer> kafkaPort) {}
 
   /**
    * @param command to run at the new site

@@ -37,7 +37,11 @@ public record SitesJson(
    * @param endpoint its control port
    * @param publicKey the agent's long-term Ed25519 key, with which hosts verify its certificate
    * @param others the agent's alternative addresses
+   * @param tunnel true if a tunnel through the API's port also leads to this agent
    */
   public record SiteAgentJson(
-      Endpoint endpoint, String publicKey, Optional<OtherAddresses> others) {}
+      Endpoint endpoint,
+      String publicKey,
+      Optional<OtherAddresses> others,
+      Optional<Boolean> tunnel) {}
 }

@@ -49,12 +49,14 @@ public final class TransferApi {
    * The agent to which a client uploads an import, with a ticket for each disk.
    *
    * @param others the agent's alternative addresses
+   * @param tunnel true if a tunnel through the API's port also leads to this agent
    */
   public record UploadJson(
       Endpoint endpoint,
       String certificateSha256,
       List<UploadDiskJson> disks,
-      Optional<OtherAddresses> others) {}
+      Optional<OtherAddresses> others,
+      Optional<Boolean> tunnel) {}
 
   public record UploadDiskJson(
       SnapshotId snapshotId,
@@ -71,6 +73,7 @@ public final class TransferApi {
    *     plain}, {@code compact} or {@code full}
    * @param notice says that the data comes from another copy, and why
    * @param others the agent's alternative addresses
+   * @param tunnel true if a tunnel through the API's port also leads to this agent
    */
   public record DownloadJson(
       Endpoint endpoint,
@@ -79,7 +82,8 @@ public final class TransferApi {
       String transfer,
       List<DownloadDiskJson> disks,
       Optional<String> notice,
-      Optional<OtherAddresses> others) {}
+      Optional<OtherAddresses> others,
+      Optional<Boolean> tunnel) {}
 
   /**
    * A disk to download.

@@ -25,6 +25,7 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
    */
   public static final String AUTHORITY_PREFIX = "sealift-ca-";
 
+  private final List<X509Certificate> authorities;
   private final SSLSocketFactory sockets;
   private final List<String> protocols = new ArrayList<>(List.of("http/1.1"));
 
@@ -33,6 +34,7 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
   }
 
   private ClusterSocketFactory(List<X509Certificate> authorities, SSLContext context) {
+    this.authorities = List.copyOf(authorities);
     sockets = context.getSocketFactory();
     for (X509Certificate authority : authorities) {
       authorityName(authority).ifPresent(protocols::add);
@@ -73,6 +75,10 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
     return issuer.startsWith("CN=" + AUTHORITY_PREFIX)
         ? Optional.of(issuer.substring("CN=".length()))
         : Optional.empty();
+  }
+
+  public List<X509Certificate> authorities() {
+    return authorities;
   }
 
   private Socket asking(Socket socket) {

@@ -125,7 +125,8 @@ public record RestApi(
             regions,
             services.authenticator().refusals(),
             services.backups(),
-            services.accessKeys())
+            services.accessKeys(),
+            services.tunnels().local())
         .addTo(routes);
     new RegionLogsResource(services.agents().diagnoses()).addTo(routes);
     new RecoveryResource().addTo(routes);

@@ -46,14 +46,15 @@ public record CertificateAuthoritySettings(
       ConfigKey.optional(
           "authority.join-url",
           ConfigType.TEXT,
-          "Address of the API for `sealift join` and new logins, without a proxy that ends TLS."
+          "Address of the API for `sealift join` and new logins. It may be a reverse proxy."
               + " Default: the address that the administrator uses.");
 
   public static final ConfigKey<String> JOIN_KAFKA =
       ConfigKey.optional(
           "authority.join-kafka",
           ConfigType.TEXT,
-          "Address of Kafka for the sites that join. Default: `kafka.bootstrap-servers`.");
+          "Address of Kafka for producers, and for sites that use no tunnel. Default:"
+              + " `kafka.bootstrap-servers`.");
   public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL, JOIN_KAFKA);
 
   /**

@@ -11,6 +11,7 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentMessage.IdClaimed;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.TunnelAccess;
 import io.sealift.protocol.view.ViewMessage.ClaimAnswered;
 import java.time.Duration;
 import java.time.Instant;
@@ -235,6 +236,8 @@ public final class LiveAgents extends AgentRegistry {
         .max(
             Comparator.comparing((AgentRegistered agent) -> problem(agent).isEmpty())
                 .thenComparing(agent -> agent.storeStatus().writeProblem().isEmpty())
+                // If only one port is open, users reach no other agent.
+                .thenComparing(agent -> tunnelForUsers(agent).isPresent())
                 .thenComparingInt(AgentRegistered::freeSlots)
                 .thenComparing(AgentRegistered::agentId, Comparator.reverseOrder()));
   }
@@ -257,5 +260,10 @@ public final class LiveAgents extends AgentRegistry {
         .problem()
         .or(agent.keyProtection()::problem)
         .map(why -> why.by(agent.region()));
+  }
+
+  /** Returns true for the agent that users can reach through the API's port, and else empty. */
+  public static Optional<Boolean> tunnelForUsers(AgentRegistered agent) {
+    return agent.tunnel().map(TunnelAccess::atHeadOffice).filter(Boolean::booleanValue);
   }
 }

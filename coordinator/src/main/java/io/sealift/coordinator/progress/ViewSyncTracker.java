@@ -203,6 +203,13 @@ public final class ViewSyncTracker {
         .toList();
   }
 
+  private Optional<Boolean> tunnel(ViewApplied report, Instant now) {
+    return agents.aliveIn(report.region(), now).stream()
+        .filter(agent -> agent.agentId().equals(report.agentId()))
+        .findAny()
+        .flatMap(LiveAgents::tunnelForUsers);
+  }
+
   private boolean runs(ViewApplied agent, Instant now) {
     return agents.isAlive(new QualifiedAgentId(agent.region(), agent.agentId()), now);
   }
@@ -250,7 +257,10 @@ public final class ViewSyncTracker {
             .map(
                 report ->
                     new SiteAgentJson(
-                        report.controlEndpoint(), report.publicKey(), report.others()))
+                        report.controlEndpoint(),
+                        report.publicKey(),
+                        report.others(),
+                        tunnel(report, now)))
             .toList(),
         behind(region, now).map(SiteLag::reason),
         isAwaited(region, now) || isComputing ? Optional.of(true) : Optional.empty());

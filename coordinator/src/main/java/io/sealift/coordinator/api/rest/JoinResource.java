@@ -20,6 +20,7 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
@@ -59,7 +60,8 @@ public record JoinResource(
     RegionReader regions,
     AuthFailureLimiter refusals,
     ClusterBackupService backups,
-    AccessKeyFactory mint) {
+    AccessKeyFactory mint,
+    LocalTargets targets) {
   /**
    * The body limit of the request that creates a join token. That request may carry a key ring
    * backup in base64.
@@ -240,7 +242,10 @@ public record JoinResource(
         new AuthorityJson(
             Pem.of(authorities(call)),
             certificates.kafka(),
-            backups.recovery().map(PublicRecoveryKeyFile::keys)));
+            backups.recovery().map(PublicRecoveryKeyFile::keys),
+            targets.equals(LocalTargets.NONE)
+                ? Optional.empty()
+                : Optional.of(new SiteApi.TunnelJson(targets.kafkaPort()))));
   }
 
   /**

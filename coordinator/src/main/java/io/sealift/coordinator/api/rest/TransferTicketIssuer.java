@@ -116,7 +116,11 @@ public record TransferTicketIssuer(
                         disk.sealedSegments()))
             .toList();
     return new UploadJson(
-        agent.controlEndpoint(), agent.certificateSha256(), offered, agent.others());
+        agent.controlEndpoint(),
+        agent.certificateSha256(),
+        offered,
+        agent.others(),
+        LiveAgents.tunnelForUsers(agent));
   }
 
   DownloadJson download(CallerIdentity caller, Downloads wanted, Instant now) {
@@ -148,7 +152,8 @@ public record TransferTicketIssuer(
         policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
         offered,
         wanted.notice(),
-        agent.others());
+        agent.others(),
+        LiveAgents.tunnelForUsers(agent));
   }
 
   private AgentRegistered agentOf(RegionId region, Instant now) {

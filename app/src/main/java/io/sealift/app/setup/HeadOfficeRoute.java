@@ -1,0 +1,192 @@
+package io.sealift.app.setup;
+
+import io.sealift.agent.HeadOfficeConfig;
+import io.sealift.app.broker.FreePortFinder;
+import io.sealift.app.layout.HeadOfficeRoles;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.net.dial.HttpProxy;
+import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.dial.Urls;
+import io.sealift.net.kafka.KafkaReachability;
+import io.sealift.net.tunnel.TunnelClient;
+import io.sealift.net.tunnel.TunnelCredentials;
+import io.sealift.net.tunnel.TunnelPath;
+import io.sealift.net.tunnel.TunnelTarget;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.config.Loopback;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.ServerCertificateProbe;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Chooses and checks how a joining site reaches the head office, and puts that into the agent's
+ * settings. Saves nothing.
+ *
+ * @param environment the command's variables, with the proxy that applies
+ */
+record HeadOfficeRoute(
+    MachineLayout layout,
+    SettingsFile agent,
+    URI server,
+    SettingOverrides given,
+    Map<String, String> environment) {
+  private static final String URL = HeadOfficeConfig.URL.name();
+  private static final String PROXY = HeadOfficeConfig.PROXY.name();
+  private static final String PROXY_FILE = HeadOfficeConfig.PROXY.fileName();
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * This machine's addresses.
+   *
+   * @param own the address on the way to the head office
+   * @param ofKafkaClients the address from which Kafka's clients connect
+   */
+  record LocalAddresses(String own, String ofKafkaClients) {}
+
+  /**
+   * Takes the proxy from {@code --set}, else from the environment, else from an earlier join. So a
+   * repetition under sudo, which drops the variables, does not cut the site off.
+   */
+  static HeadOfficeRoute of(
+      MachineLayout layout,
+      SettingsFile agent,
+      URI server,
+      SettingOverrides given,
+      Map<String, String> environment)
+      throws IOException {
+    Map<String, String> variables = new HashMap<>(environment);
+    if (given.has(PROXY)) {
+      variables.keySet().removeIf(name -> name.matches("(?i)(https|all|no)_proxy"));
+    }
+    if (new ProxySettings(variables).valueFor(server).isEmpty()) {
+      variables.put("HTTPS_PROXY", savedProxy(agent));
+    }
+    return new HeadOfficeRoute(layout, agent, server, given, variables);
+  }
+
+  private static String savedProxy(SettingsFile agent) throws IOException {
+    return agent.get(PROXY).isEmpty() && !agent.get(PROXY_FILE).isEmpty()
+        ? Files.readString(Path.of(agent.get(PROXY_FILE))).strip()
+        : agent.get(PROXY);
+  }
+
+  /** Sets the addresses of the head office and of Kafka. Fails if the agent could not use them. */
+  LocalAddresses configure(SiteApi.AuthorityJson cluster, Consumer<String> notes)
+      throws IOException, CommandFailure {
+    // The head office's own agent finds its coordinator without a setting.
+    boolean isBranch =
+        HeadOfficeRoles.coordinatorUrl(Optional.of(Role.AGENT.fileIn(layout.settings()))).isEmpty();
+    setHeadOffice(isBranch && cluster.tunnel().isPresent(), notes);
+    Optional<Endpoint> local =
+        cluster
+            .tunnel()
+            .flatMap(SiteApi.TunnelJson::kafkaPort)
+            .filter(port -> !Loopback.isLoopback(server.getHost()))
+            .map(port -> new Endpoint("localhost", port));
+    if (!given.has(SettingsFile.KAFKA)) {
+      agent.set(SettingsFile.KAFKA, local.map(Endpoint::toString).orElse(cluster.kafka()));
+    }
+    if (!isBranch
+        || local.isEmpty()
+        || !local.get().toString().equals(agent.get(SettingsFile.KAFKA))) {
+      String own = checkDirectKafka();
+      return new LocalAddresses(own, own);
+    }
+    List<X509Certificate> authorities = Pem.certificates(server.toString(), cluster.certificates());
+    requireUsable(local.get(), authorities);
+    TunnelPath path =
+        TunnelClient.of(server, authorities, proxies(), TunnelCredentials.NONE)
+            .check(TunnelTarget.API);
+    if (path.endsTlsEarly()
+        && layout.isPackage()
+        && environment.keySet().stream().anyMatch(name -> name.startsWith("SSL_CERT_"))) {
+      notes.accept(
+          "warning: the service does not get your SSL_CERT variables. If the proxy's certificate"
+              + " needs them, add its authority with update-ca-certificates.");
+    }
+    return new LocalAddresses(path.ownAddress(), "127.0.0.1");
+  }
+
+  private ProxySettings proxies() {
+    return new ProxySettings(environment);
+  }
+
+  private void setHeadOffice(boolean hasTunnel, Consumer<String> notes) throws IOException {
+    if (!hasTunnel) {
+      agent.remove(URL);
+    } else if (!given.has(URL)) {
+      agent.set(URL, "https://" + Urls.hostHeader(server));
+    }
+    Optional<HttpProxy> proxy = proxies().proxyFor(server).filter(any -> hasTunnel);
+    if (proxy.isEmpty()) {
+      agent.remove(PROXY);
+      agent.remove(PROXY_FILE);
+    } else if (given.has(PROXY) || !savedProxy(agent).equals(proxies().valueFor(server))) {
+      agent.set(PROXY, proxies().valueFor(server));
+      agent.remove(PROXY_FILE);
+    }
+    proxy.ifPresent(
+        used ->
+            notes.accept(
+                "The agent will use the proxy %s. Other commands need HTTPS_PROXY."
+                    .formatted(used)));
+  }
+
+  private String checkDirectKafka() throws IOException {
+    try {
+      return KafkaReachability.ownAddress(agent.get(SettingsFile.KAFKA));
+    } catch (IOException e) {
+      if (proxies().proxyFor(server).isEmpty()) {
+        throw e;
+      }
+      throw new IOException(
+          e.getMessage()
+              + ". Through a proxy, a site reaches only the Kafka of 'sealift server init', at a"
+              + " head office that is newer than 0.1.0",
+          e);
+    }
+  }
+
+  /** Checks that the agent can listen on Kafka's local port, or that this cluster already does. */
+  private void requireUsable(Endpoint local, List<X509Certificate> authorities)
+      throws IOException, CommandFailure {
+    // The running agent still holds the port after the head office has moved, but cannot prove it.
+    boolean isOwn =
+        new SettingsFile(Role.AGENT, layout).get(SettingsFile.KAFKA).equals(local.toString());
+    if (!isOwn && !FreePortFinder.isFree(local.port()) && !leadsToCluster(local, authorities)) {
+      throw CommandFailure.refused(
+          "port %1$d is in use, but every site needs it on localhost for Kafka: stop its program; to find it: ss -ltnp sport = :%1$d"
+              .formatted(local.port()));
+    }
+  }
+
+  private static boolean leadsToCluster(Endpoint local, List<X509Certificate> authorities) {
+    try {
+      return TlsCertificate.isSignedBy(
+          ServerCertificateProbe.of(local, Optional.empty(), TIMEOUT), authorities);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Omits the environment, which may contain the proxy's password. */
+  @Override
+  public String toString() {
+    return server.toString();
+  }
+}
