@@ -80,6 +80,7 @@ public final class LoopbackSockets {
   }
 
   /** Returns a port of 127.0.0.1. */
+  @SuppressWarnings("AddressSelection") // Only IPv4 has a loopback address for each caller.
   public static InetSocketAddress at(int port) {
     return new InetSocketAddress("127.0.0.1", port);
   }

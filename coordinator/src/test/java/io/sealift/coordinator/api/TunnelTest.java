@@ -72,8 +72,14 @@ class TunnelTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final TunnelTarget BLOCK = TunnelTarget.ofHeadOffice(PortKind.BLOCK);
   private static final String UPGRADE =
-      "GET /v1/tunnel HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-          + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
+      """
+      GET /v1/tunnel HTTP/1.1\r
+      Host: x\r
+      Upgrade: websocket\r
+      Connection: Upgrade\r
+      Sec-WebSocket-Version: 13\r
+      Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+      """;
 
   private final BlockingQueue<ViewMessage> calls = new LinkedBlockingQueue<>();
   private final TlsCertificate authority =
