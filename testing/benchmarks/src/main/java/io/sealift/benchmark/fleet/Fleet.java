@@ -5,6 +5,7 @@ import static io.sealift.benchmark.fleet.FleetNetwork.HEAD_OFFICE_ADDRESS;
 
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.RegionAgentSettings;
 import io.sealift.app.Sealift;
 import io.sealift.app.layout.Role;
 import io.sealift.app.trial.ParallelTasks;
@@ -12,9 +13,11 @@ import io.sealift.benchmark.product.ScrapedMetrics;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClusterFinder;
 import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.tunnel.KafkaForwarder;
 import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.io.IOException;
@@ -31,8 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +57,7 @@ final class Fleet implements AutoCloseable {
 
   private final Path directory;
   private final Map<String, RegionAgent> agents = new ConcurrentSkipListMap<>();
+  private final Queue<KafkaForwarder> forwarders = new ConcurrentLinkedQueue<>();
   private final Map<Path, Long> backupSizes = new HashMap<>();
   private final Set<String> seenProblems = new TreeSet<>();
   private @Nullable ApiClient api;
@@ -114,26 +120,28 @@ final class Fleet implements AutoCloseable {
       NetworkHost.await(
               start(site, site, join.substring(join.indexOf("join ")) + " --dir", settings))
           .succeeded();
-      starts.add(
-          network
-              .host(site)
-              .start(
-                  () -> {
-                    ConfigValues values =
-                        RegionAgentConfig.read(Optional.of(Role.AGENT.fileIn(settings)), Map.of());
-                    RegionAgent agent =
-                        RegionAgent.start(
-                            RegionAgentConfig.of(values).withoutStopGrace(),
-                            new RoleMetricsRegistry());
-                    agents.put(site, agent);
-                    return agent;
-                  }));
+      starts.add(network.host(site).start(() -> startAgent(site)));
     }
     for (Future<?> start : starts) {
       await("the start of an agent", start::isDone);
       NetworkHost.await(start);
     }
     awaitAgents();
+  }
+
+  /** Must run on the site's host, because the agent's threads inherit its network. */
+  private RegionAgent startAgent(String site) throws Exception {
+    Path file = Role.AGENT.fileIn(directory.resolve(site));
+    RegionAgentSettings settings =
+        RegionAgentConfig.of(RegionAgentConfig.read(Optional.of(file), Map.of()))
+            .withoutStopGrace();
+    KafkaSettings kafka = settings.kafka();
+    forwarders.add(
+        new KafkaForwarder(
+            kafka.tunnel().orElseThrow(), Endpoint.parse(kafka.bootstrapServers()).port()));
+    RegionAgent agent = RegionAgent.start(settings, new RoleMetricsRegistry());
+    agents.put(site, agent);
+    return agent;
   }
 
   void awaitAgents() throws IOException, InterruptedException {
@@ -282,6 +290,7 @@ final class Fleet implements AutoCloseable {
     try (network;
         headOffice) {
       ParallelTasks.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList());
+      forwarders.forEach(KafkaForwarder::close);
     }
   }
 }

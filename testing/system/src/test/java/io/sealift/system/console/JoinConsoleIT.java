@@ -47,6 +47,10 @@ class JoinConsoleIT {
             "south",
             user.page().locator("dialog .command").last().textContent()
                 + " --set agent.advertised-block-port=1"));
+    // Without this setting, as in release 0.1.0, the agent cannot dial back, so its link is closed.
+    Path settings = sites.directory("south").resolve("region-agent.properties");
+    Files.writeString(
+        settings, Files.readString(settings).replaceAll("(?m)^agent.head-office.*", ""));
     sites.start(Role.agent("south"));
     user.page().getByText("The machine has joined").waitFor();
     assertThat(sites.terminal().runHere("status").out()).doesNotContain("certificate");
