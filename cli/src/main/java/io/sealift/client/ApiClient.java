@@ -276,7 +276,8 @@ public final class ApiClient {
             UUID.randomUUID().toString()));
     HttpTarget server = server();
     HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), server, timeout);
-    if (!outage.isReached()) {
+    // A tunnel has answered before, and needs more round trips than the short limit allows.
+    if (!outage.isReached() && tunnels().toApi().isEmpty()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(OutageTracker.load()));
     }

@@ -78,7 +78,11 @@ public final class SiteClient {
   boolean answers() throws InterruptedException {
     for (SiteAgentJson agent : saved.agents()) {
       try {
-        var unused = SiteConnection.greet(saved.region(), agent, login);
+        // This is asked while no coordinator answers, so a tunnel would only cost time.
+        var direct =
+            new SiteAgentJson(
+                agent.endpoint(), agent.publicKey(), agent.others(), Optional.empty());
+        var unused = SiteConnection.greet(saved.region(), direct, login);
         return true;
       } catch (IOException e) {
         // Ignore this agent's failure, and try the next agent.
