@@ -30,7 +30,6 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -150,9 +149,7 @@ public final class ApiClient {
   }
 
   public ClientTunnels tunnels() {
-    List<X509Certificate> authorities =
-        trust.orElse(null) instanceof ClusterSocketFactory own ? own.authorities() : List.of();
-    return new ClientTunnels(endpoint(), authorities, proxies, accessKey());
+    return ClientTunnels.of(settings, trust, proxies);
   }
 
   public HttpTarget server() throws IOException {
@@ -276,7 +273,7 @@ public final class ApiClient {
             UUID.randomUUID().toString()));
     HttpTarget server = server();
     HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), server, timeout);
-    // A tunnel has answered before, and needs more round trips than the short limit allows.
+    // A tunnel needs more round trips than the short limit allows.
     if (!outage.isReached() && tunnels().toApi().isEmpty()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(OutageTracker.load()));

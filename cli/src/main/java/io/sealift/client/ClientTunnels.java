@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * The tunnels through the API's port that a login can use: to the head office's agent if its ports
@@ -35,6 +36,13 @@ public record ClientTunnels(
 
   /** Each login keeps its client, so that dialers remember that its tunnel has worked. */
   private static final Map<ClientTunnels, TunnelClient> CLIENTS = new ConcurrentHashMap<>();
+
+  static ClientTunnels of(
+      ClientSettings login, Optional<SSLSocketFactory> trust, ProxySettings proxies) {
+    List<X509Certificate> authorities =
+        trust.orElse(null) instanceof ClusterSocketFactory own ? own.authorities() : List.of();
+    return new ClientTunnels(login.endpoint(), authorities, proxies, login.accessKey());
+  }
 
   /** Returns the routes to an agent. They end with the tunnel if the coordinator offers one. */
   public AgentDialers agent(

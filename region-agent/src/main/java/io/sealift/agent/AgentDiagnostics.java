@@ -8,7 +8,6 @@ import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
-import io.sealift.net.dial.AgentDialers;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.operations.doctor.NetworkChecks;
@@ -142,7 +141,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
             agent ->
                 new NetworkChecks.AgentAddress(
                     agent.region(),
-                    AgentDialers.of(agent),
+                    new NetworkChecks.ControlPort(agent.controlEndpoint(), agent.others()),
                     Optional.of(agent.blockEndpoint().port()),
                     agent.certificateSha256(),
                     agent.tunnel().map(any -> agent.agentId())))

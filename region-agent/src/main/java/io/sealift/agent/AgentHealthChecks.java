@@ -74,8 +74,7 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
                 isCutOff
                     ? List.of(CheckResult.notChecked("port", "the ports of " + source.region()))
                     : NetworkChecks.agent(
-                        settings.headOffice().map(source::orThrough).orElse(source),
-                        ProxySettings.NONE));
+                        source, source.dialers(settings.headOffice()), ProxySettings.NONE));
           }
           return results;
         });

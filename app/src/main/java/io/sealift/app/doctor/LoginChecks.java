@@ -178,10 +178,11 @@ record LoginChecks(
     return NetworkChecks.agent(
         new NetworkChecks.AgentAddress(
             region,
-            client.tunnels().agent(agent.endpoint(), agent.others(), agent.tunnel()),
+            new NetworkChecks.ControlPort(agent.endpoint(), agent.others()),
             greeting.blockPort(),
             greeting.certificateSha256(),
             Optional.empty()),
+        client.tunnels().agent(agent.endpoint(), agent.others(), agent.tunnel()),
         client.proxies());
   }
 

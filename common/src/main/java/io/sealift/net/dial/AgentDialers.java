@@ -1,7 +1,5 @@
 package io.sealift.net.dial;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
@@ -20,10 +18,8 @@ import java.util.function.Function;
  *     the addresses
  */
 public record AgentDialers(
-    Endpoint first,
-    Optional<OtherAddresses> others,
-    @JsonIgnore Optional<Function<PortKind, Tunnel>> tunnels) {
-  @JsonCreator
+    Endpoint first, Optional<OtherAddresses> others, Optional<Function<PortKind, Tunnel>> tunnels) {
+
   public AgentDialers(Endpoint first, Optional<OtherAddresses> others) {
     this(first, others, Optional.empty());
   }

@@ -19,6 +19,8 @@ import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelException;
 import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.OtherAddresses;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,20 +51,23 @@ public final class NetworkChecks {
    */
   public record AgentAddress(
       RegionId region,
-      AgentDialers ports,
+      ControlPort ports,
       Optional<Integer> blockPort,
       String certificateSha256,
       Optional<AgentId> tunnelTo) {
-    /** Adds the tunnel to the routes, because an address from a file has only the direct ones. */
-    public AgentAddress orThrough(TunnelClient client) {
-      AgentDialers all =
-          tunnelTo
-              .map(id -> new QualifiedAgentId(region, id))
-              .map(name -> ports.orThrough(port -> client.to(TunnelTarget.ofAgent(name, port))))
-              .orElse(ports);
-      return new AgentAddress(region, all, blockPort, certificateSha256, tunnelTo);
+    /** Returns a site's routes to the agent. */
+    public AgentDialers dialers(Optional<TunnelClient> headOffice) {
+      AgentDialers direct = new AgentDialers(ports.first(), ports.others());
+      if (headOffice.isEmpty() || tunnelTo.isEmpty()) {
+        return direct;
+      }
+      var name = new QualifiedAgentId(region, tunnelTo.get());
+      return direct.orThrough(port -> headOffice.get().to(TunnelTarget.ofAgent(name, port)));
     }
   }
+
+  /** The addresses of an agent's control port, in a form that can be saved. */
+  public record ControlPort(Endpoint first, Optional<OtherAddresses> others) {}
 
   private NetworkChecks() {}
 
@@ -124,20 +129,19 @@ public final class NetworkChecks {
   }
 
   /** Checks the control port and the block port of an agent, on the route that transfers take. */
-  public static List<CheckResult> agent(AgentAddress agent, ProxySettings proxies) {
+  public static List<CheckResult> agent(
+      AgentAddress agent, AgentDialers routes, ProxySettings proxies) {
     SSLSocketFactory trust =
         LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
     String control = "the control port of " + agent.region();
     String block = "the block port of " + agent.region();
     DialRoute way;
     try (DialedConnection dialed =
-        agent.ports().control().orThrough(proxies).openTls(trust, TIMEOUT, TIMEOUT)) {
+        routes.control().orThrough(proxies).openTls(trust, TIMEOUT, TIMEOUT)) {
       way = dialed.way();
     } catch (IOException e) {
       return explain(
-          control,
-          new NetworkPathProbe(agent.ports().first(), PortKind.CONTROL, Optional.of(trust)),
-          e);
+          control, new NetworkPathProbe(routes.first(), PortKind.CONTROL, Optional.of(trust)), e);
     }
     List<CheckResult> results =
         new ArrayList<>(along(way, control, PortKind.CONTROL, Optional.of(trust)));
@@ -146,7 +150,7 @@ public final class NetworkChecks {
     } else {
       results.addAll(
           along(
-              workingRoute(agent.ports().block(way, agent.blockPort().get())),
+              workingRoute(routes.block(way, agent.blockPort().get())),
               block,
               PortKind.BLOCK,
               Optional.empty()));
