@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ClientTunnelsTest {
   private static final String API = "https://127.0.0.1:1";
-  private static final IOException UNTRUSTED = new SSLException(new CertPathBuilderException());
+  private final IOException untrusted = new SSLException(new CertPathBuilderException());
 
   private static ClientTunnels login(String url, String... authorities) {
     return new ClientTunnels(
@@ -65,10 +65,10 @@ class ClientTunnelsTest {
     HttpTarget direct = HttpTarget.of(URI.create(API), Optional.empty(), ProxySettings.NONE);
     ClientTunnels pinned = login(API, "sealift-ca-1");
 
-    assertThat(login(API).switchesAfter(direct, UNTRUSTED)).isFalse();
-    assertThat(login(API, "sealift-ca-1", "company").switchesAfter(direct, UNTRUSTED)).isFalse();
+    assertThat(login(API).switchesAfter(direct, untrusted)).isFalse();
+    assertThat(login(API, "sealift-ca-1", "company").switchesAfter(direct, untrusted)).isFalse();
     assertThat(pinned.switchesAfter(direct, new IOException("refused"))).isFalse();
-    assertThatThrownBy(() -> pinned.switchesAfter(direct, UNTRUSTED))
+    assertThatThrownBy(() -> pinned.switchesAfter(direct, untrusted))
         .isInstanceOf(TunnelException.class);
     assertThat(pinned.toApi()).isEmpty();
   }

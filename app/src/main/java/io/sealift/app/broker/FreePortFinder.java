@@ -1,5 +1,8 @@
 package io.sealift.app.broker;
 
+import io.sealift.net.dial.DialedConnection;
+import io.sealift.net.dial.Dialer;
+import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.file.AtomicFile;
 import java.io.IOException;
 import java.net.BindException;
@@ -10,6 +13,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds free TCP ports on the loopback address, and can remember a port across restarts. */
@@ -130,6 +134,16 @@ public final class FreePortFinder {
     try (ServerSocket socket = new ServerSocket(port)) {
       return socket.isBound();
     } catch (BindException e) {
+      return false;
+    }
+  }
+
+  /** Whether a server accepts connections on this port of the loopback address. */
+  public static boolean hasListener(int port) {
+    try (DialedConnection server =
+        Dialer.of(new Endpoint("127.0.0.1", port)).open(Duration.ofSeconds(2))) {
+      return server.socket().isConnected();
+    } catch (IOException e) {
       return false;
     }
   }

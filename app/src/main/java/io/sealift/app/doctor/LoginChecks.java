@@ -79,11 +79,10 @@ record LoginChecks(
         (region, ofRegion) ->
             ofRegion.forEach(
                 agent -> {
-                  boolean isNeeded =
+                  boolean isHeadOffice =
                       agent.tunnel().orElse(false)
-                              || agent.endpoint().host().equals(settings.endpoint().getHost())
-                          ? !hasFailed
-                          : sites.size() == 1;
+                          || agent.endpoint().host().equals(settings.endpoint().getHost());
+                  boolean isNeeded = isHeadOffice ? !hasFailed : sites.size() == 1;
                   list.startAll(
                       "port",
                       region + " at " + agent.endpoint(),

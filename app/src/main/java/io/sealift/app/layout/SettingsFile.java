@@ -9,7 +9,6 @@ import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.file.ClasspathResources;
-import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -171,12 +170,12 @@ public final class SettingsFile {
     List<String> problems = new ArrayList<>();
     for (String name : ports()) {
       int port = Integer.parseInt(get(name));
-      // The services' user may bind a privileged port only inside the coordinator's unit.
-      if (isNew && !EffectiveUser.asRoot(() -> FreePortFinder.isFree(port))) {
-        boolean needsRoot = port < FIRST_UNPRIVILEGED_PORT && !EffectiveUser.startedAsRoot();
+      // This user may be unable to bind a privileged port, although the coordinator's unit can.
+      boolean isPrivileged = port > 0 && port < FIRST_UNPRIVILEGED_PORT;
+      if (isNew
+          && (isPrivileged ? FreePortFinder.hasListener(port) : !FreePortFinder.isFree(port))) {
         problems.add(
-            "port %d is in use%s: stop its program, or add --set %s=PORT"
-                .formatted(port, needsRoot ? " or needs root" : "", name));
+            "port %d is in use: stop its program, or add --set %s=PORT".formatted(port, name));
       }
     }
     if (!problems.isEmpty()) {

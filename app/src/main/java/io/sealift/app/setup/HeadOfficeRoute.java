@@ -18,12 +18,13 @@ import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.config.Loopback;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -81,7 +82,10 @@ record HeadOfficeRoute(
 
   private static String savedProxy(SettingsFile agent) throws IOException {
     return agent.get(PROXY).isEmpty() && !agent.get(PROXY_FILE).isEmpty()
-        ? Files.readString(Path.of(agent.get(PROXY_FILE))).strip()
+        ? new String(
+                SymlinkSafeFile.readAllBytes(Path.of(agent.get(PROXY_FILE))),
+                StandardCharsets.UTF_8)
+            .strip()
         : agent.get(PROXY);
   }
 

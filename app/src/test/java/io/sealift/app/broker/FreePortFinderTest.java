@@ -48,4 +48,14 @@ class FreePortFinderTest {
 
     assertThat(port).isPositive().isEqualTo(FreePortFinder.remembered(file));
   }
+
+  @Test
+  void aListenerIsFoundWithoutBindingItsPort() throws IOException {
+    int port = FreePortFinder.any();
+    assertThat(FreePortFinder.hasListener(port)).isFalse();
+
+    try (ServerSocket server = new ServerSocket(port)) {
+      assertThat(FreePortFinder.hasListener(server.getLocalPort())).isTrue();
+    }
+  }
 }

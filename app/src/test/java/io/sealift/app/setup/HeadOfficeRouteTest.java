@@ -22,6 +22,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -61,7 +62,9 @@ class HeadOfficeRouteTest {
   @BeforeEach
   void start() throws Exception {
     kafka = new ServerSocket(0);
-    var end = new TunnelGrant.LocalPort(new InetSocketAddress("127.0.0.1", kafka.getLocalPort()));
+    var end =
+        new TunnelGrant.LocalPort(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), kafka.getLocalPort()));
     var tunnels =
         new TunnelServer(
             (request, challenge, address) ->

@@ -14,8 +14,7 @@ import java.util.function.Function;
  * port has authenticated the agent.
  *
  * @param first the control port at the agent's first address
- * @param tunnels the tunnel to each port, which is used if no address works. It is not saved with
- *     the addresses
+ * @param tunnels the tunnel to each port, which is used if no address works
  */
 public record AgentDialers(
     Endpoint first, Optional<OtherAddresses> others, Optional<Function<PortKind, Tunnel>> tunnels) {
