@@ -79,17 +79,17 @@ public final class ProbeTable {
       return Reachability.OPEN;
     }
     Reachability direct = Reachability.UNKNOWN;
+    boolean sourceHasTunnel = hasTunnel(source);
     for (var probe : bySource.getOrDefault(source, Map.of()).entrySet()) {
       if (counts.test(probe.getKey(), probe.getValue())) {
         if (isDirect(probe.getValue())) {
           return Reachability.OPEN;
         }
         direct = Reachability.CLOSED;
+        sourceHasTunnel |= probe.getValue().problem().isEmpty();
       }
     }
-    return callerHasTunnel && (hasTunnel(source) || !tunnels.containsKey(source))
-        ? throughTunnel(source)
-        : direct;
+    return callerHasTunnel && sourceHasTunnel ? throughTunnel(source) : direct;
   }
 
   /**

@@ -176,6 +176,16 @@ public record RetainedVersions(
         .orElseThrow();
   }
 
+  /**
+   * Returns the versions that the region should have, in the order in which they are copied. A
+   * region outside the rule gets the newest first, because only an older image that is still lost
+   * shows that it had them; see {@link ImageVersions#isRefilled}.
+   */
+  public List<VersionId> wantedIn(RegionId region) {
+    Stream<VersionId> own = wanted().stream().filter(version -> wants(version, region));
+    return (rule.covers(region) ? own : own.sorted(Comparator.reverseOrder())).toList();
+  }
+
   /** Whether the replication rule requires a copy of this version in the region. */
   public boolean wants(VersionId version, RegionId region) {
     return isExamined.test(version, region)

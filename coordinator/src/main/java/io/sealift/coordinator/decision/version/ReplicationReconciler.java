@@ -89,7 +89,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
       waits |=
           fill(
               copies,
-              kept.wanted().stream().filter(version -> kept.wants(version, region)).toList(),
+              kept.wantedIn(region),
               region,
               running.stream().filter(image -> image.region().equals(region)).toList());
     }

@@ -103,6 +103,22 @@ class BranchesBehindNatTest extends JoinedClusterScenario {
   }
 
   @Test
+  void anUnreleasedVersionThatTheBackupLacksReturnsToo() throws Exception {
+    replicate(Map.of("targets", List.of(Map.of("region", "shop")), "manual", true));
+    cluster.skipIdle(Duration.ofHours(25));
+    importBuild(2);
+    awaitAt(shop(), 2);
+    operator.loseAndRestoreHeadOffice(shop(), false);
+    awaitProblem("STORE_MISSING");
+    assertThat(new ImageVersions(office.state(), WEB).find(2)).isEmpty();
+
+    operator.followRemedies();
+
+    awaitAt(north(), 1);
+    awaitAt(north(), 2);
+  }
+
+  @Test
   void aRuleWaitsForTheHeadOfficesAgentWhileItRestarts() throws Exception {
     north().stop();
     SimulatedSite kiosk = join("kiosk");
@@ -250,7 +266,6 @@ class BranchesBehindNatTest extends JoinedClusterScenario {
     cluster.run(Duration.ofSeconds(rest));
     List<String> written = new ArrayList<>();
     office.observe(batch -> written.addAll(batch.keySet()));
-    List<String> messages = office.webhookMessages();
 
     office.stop();
     operator.branches().forEach(site -> site.machine().cutOff(true));
@@ -262,7 +277,11 @@ class BranchesBehindNatTest extends JoinedClusterScenario {
     runWithoutProblems(400);
 
     assertThat(written).isNotEmpty().noneMatch(key -> key.startsWith(RegionAbsence.KIND));
-    assertThat(office.webhookMessages()).isEqualTo(messages);
+    assertThat(office.webhookMessages())
+        .singleElement()
+        .asString()
+        .contains("VERSION_RELEASED")
+        .doesNotContain("PROBLEM");
     release(3);
     awaitEverywhere(3);
     assertThat(sentByBranches()).isZero();
