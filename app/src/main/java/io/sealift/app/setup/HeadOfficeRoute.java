@@ -1,6 +1,5 @@
 package io.sealift.app.setup;
 
-import io.sealift.agent.HeadOfficeConfig;
 import io.sealift.app.broker.FreePortFinder;
 import io.sealift.app.layout.HeadOfficeRoles;
 import io.sealift.app.layout.MachineLayout;
@@ -46,9 +45,9 @@ record HeadOfficeRoute(
     URI server,
     SettingOverrides given,
     Map<String, String> environment) {
-  private static final String URL = HeadOfficeConfig.URL.name();
-  private static final String PROXY = HeadOfficeConfig.PROXY.name();
-  private static final String PROXY_FILE = HeadOfficeConfig.PROXY.fileName();
+  private static final String URL = "agent.head-office";
+  private static final String PROXY = "agent.proxy";
+  private static final String PROXY_FILE = PROXY + ".file";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
