@@ -25,8 +25,8 @@ public enum Reachability {
   }
 
   /** Returns the place in the order for choices that treat an unknown source like an open one. */
-  public int rank() {
-    return seemsOpen() ? 0 : ordinal();
+  public Reachability rank() {
+    return seemsOpen() ? OPEN : this;
   }
 
   public boolean isBetterThan(Reachability other) {
