@@ -258,7 +258,8 @@ class IdleSiteIT {
     try (TopicReader reader =
         directives(
             record -> {
-              if (String.valueOf(record.key()).startsWith("address/hub/")) {
+              if (record.value() != null
+                  && String.valueOf(record.key()).startsWith("address/hub/")) {
                 found.add(new String(record.value(), StandardCharsets.UTF_8));
               }
             })) {

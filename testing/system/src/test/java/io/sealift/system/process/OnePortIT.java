@@ -64,6 +64,7 @@ class OnePortIT {
     addClosedMachine(SHOP);
     proxies.addMachineBehind(Proxies.SQUID, BEHIND_SQUID);
     proxies.addMachineBehind(Proxies.NGINX, BEHIND_NGINX);
+    BRANCHES.forEach(network::useOwnBootId);
     BRANCHES.forEach(branch -> network.join(branch, urlAt(branch), variablesAt(branch)));
     // A service has the machine's authorities, but not the HTTPS_PROXY of the user who has joined.
     network.start(
@@ -271,6 +272,7 @@ class OnePortIT {
   /** The head office opens all its ports for this branch, until the test ends. */
   private void joinWithOpenPorts(String branch) {
     addClosedMachine(branch);
+    network.useOwnBootId(branch);
     network.firewall(NORTH, "ip saddr %s accept; %s".formatted(network.address(branch), ONE_PORT));
     network.join(branch, SiteNetwork.URL, Map.of());
   }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ final class SiteNetwork implements AutoCloseable {
   static final String UNREACHABLE = NET + 254;
 
   private final List<String> machines = new ArrayList<>();
+  private final Map<String, Path> bootIds = new HashMap<>();
   private Optional<JoinedSites> sites = Optional.empty();
 
   /** Starts Kafka, and a coordinator on port 443. All agents have the default ports. */
@@ -77,7 +79,19 @@ ip address add $1/24 dev $0
 
   /** Returns the words before a command that run it on a machine. */
   List<String> inside(String machine) {
-    return List.of("ip", "netns", "exec", port(machine));
+    List<String> words = new ArrayList<>(List.of("ip", "netns", "exec", port(machine)));
+    if (bootIds.containsKey(machine)) {
+      String script = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
+      words.addAll(List.of("sh", "-c", script, bootIds.get(machine).toString()));
+    }
+    return words;
+  }
+
+  /** A branch with the head office's boot id counts as local, and gets no backups. */
+  void useOwnBootId(String machine) {
+    bootIds.put(
+        machine,
+        Unchecked.get(() -> Files.writeString(sites().directory(machine + ".boot-id"), machine)));
   }
 
   /** Connects a machine with an open firewall. */
