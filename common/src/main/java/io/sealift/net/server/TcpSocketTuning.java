@@ -1,7 +1,9 @@
 package io.sealift.net.server;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,6 +30,12 @@ public final class TcpSocketTuning {
    * seconds. The probes cost 11 MB a month for each connection.
    */
   private static final int IDLE_SECONDS = 25;
+
+  /**
+   * The idle time of a connection whose other end sends the probes. The value is unusual, so that
+   * {@link #keepAlive} can tell it from a machine's default.
+   */
+  private static final int PASSIVE_IDLE_SECONDS = 601;
 
   /**
    * The TCP maximum segment size (MSS). It keeps packets at 1,280 bytes, small enough for all
@@ -75,7 +83,9 @@ public final class TcpSocketTuning {
   static void keepAlive() {
     change(
         socket -> {
-          if (socket.getIntOpt(IPPROTO_TCP, TCP_KEEPIDLE) != IDLE_SECONDS
+          int idle = socket.getIntOpt(IPPROTO_TCP, TCP_KEEPIDLE);
+          if (idle != IDLE_SECONDS
+              && idle != PASSIVE_IDLE_SECONDS
               && isOutside(socket.remoteAddress())) {
             socket.setIntOpt(IPPROTO_TCP, TCP_KEEPIDLE, IDLE_SECONDS);
             socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, REPEAT_SECONDS);
@@ -86,6 +96,20 @@ public final class TcpSocketTuning {
             socket.setKeepAlive(true);
           }
         });
+  }
+
+  /**
+   * Leaves the frequent keep-alive probes to the agent at the other end. A received probe does not
+   * restart Linux's own timer, so the site would otherwise pay twice.
+   */
+  public static void leaveKeepAliveToPeer(Channel channel) {
+    try {
+      if (channel instanceof EpollSocketChannel socket) {
+        socket.config().setTcpKeepIdle(PASSIVE_IDLE_SECONDS);
+      }
+    } catch (ChannelException e) {
+      LOGGER.atTrace().setCause(e).log("a socket was closed meanwhile");
+    }
   }
 
   /**

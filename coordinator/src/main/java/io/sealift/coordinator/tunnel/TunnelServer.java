@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.sealift.net.http.ClientWebSocket;
 import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.TcpSocketTuning;
 import io.sealift.net.tunnel.LoopbackSockets;
 import io.sealift.net.tunnel.TunnelRequest;
 import io.sealift.net.tunnel.TunnelTarget;
@@ -166,6 +167,9 @@ public final class TunnelServer {
     }
     caller.channel.closeFuture().addListener(closed -> release.get().run());
     caller.guarded.release();
+    if (isKafka) {
+      TcpSocketTuning.leaveKeepAliveToPeer(caller.channel);
+    }
     if (grant.destination() instanceof TunnelGrant.LocalPort port) {
       connect(caller, port.address(), grant.sourceAddress(), isKafka ? "Kafka" : "agent");
     } else {
