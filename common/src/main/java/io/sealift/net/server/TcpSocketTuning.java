@@ -3,7 +3,7 @@ package io.sealift.net.server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,14 +100,14 @@ public final class TcpSocketTuning {
   }
 
   /**
-   * Leaves the frequent keep-alive probes to the agent at the other end. A received probe does not
-   * restart Linux's own timer, so the site would otherwise pay twice.
+   * Leaves the frequent keep-alive probes of an NIO channel to the agent at its other end. A
+   * received probe does not restart Linux's own timer, so the site would otherwise pay twice.
    */
   public static void leaveKeepAliveToPeer(Channel channel) {
     try {
-      if (channel instanceof EpollSocketChannel socket) {
-        socket.config().setTcpKeepIdle(PASSIVE_IDLE_SECONDS);
-      }
+      channel
+          .config()
+          .setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), PASSIVE_IDLE_SECONDS);
     } catch (ChannelException e) {
       LOGGER.atTrace().setCause(e).log("a socket was closed meanwhile");
     }
