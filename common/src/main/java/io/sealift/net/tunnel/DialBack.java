@@ -1,13 +1,13 @@
 package io.sealift.net.tunnel;
 
 import io.sealift.model.RegionId;
+import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.server.FairShareLimiter;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -41,11 +41,9 @@ public final class DialBack {
   }
 
   private void relay(ViewMessage.TunnelWanted call, Endpoint listener) {
-    try (SocketChannel local = SocketChannel.open()) {
-      InetSocketAddress port = LoopbackSockets.ofListener(listener);
-      String source =
-          LoopbackSockets.addressOf(LoopbackSockets.CallerKind.SITE, call.caller().value());
-      LoopbackSockets.tuned(local).bind(LoopbackSockets.sourceFor(port, source)).connect(port);
+    String source =
+        LoopbackSockets.addressOf(LoopbackSockets.CallerKind.SITE, call.caller().value());
+    try (SocketChannel local = LoopbackSockets.connect(listener, source)) {
       PortKind kind = call.blockPort() ? PortKind.BLOCK : PortKind.CONTROL;
       headOffice
           .connect(new TunnelTarget(kind, Optional.empty(), Optional.of(call.callId())))

@@ -1,13 +1,15 @@
 package io.sealift.net.tunnel;
 
+import io.sealift.net.dial.Dialer;
+import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.http.ClientWebSocket;
+import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class KafkaForwarder implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaForwarder.class);
   private static final int MAX_CONNECTIONS = 200;
-  private static final int LOCAL_TIMEOUT_MILLIS = 10_000;
+  private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
 
   private final RoleRuntime runtime = SystemRuntime.INSTANCE;
   private final TunnelClient headOffice;
@@ -70,8 +72,10 @@ public final class KafkaForwarder implements AutoCloseable {
   }
 
   private boolean isServed() {
-    try (Socket probe = new Socket()) {
-      probe.connect(address, LOCAL_TIMEOUT_MILLIS);
+    try {
+      Dialer.of(new Endpoint(address.getHostString(), address.getPort()))
+          .open(LOCAL_TIMEOUT)
+          .close();
       return true;
     } catch (IOException e) {
       return false;
@@ -95,7 +99,7 @@ public final class KafkaForwarder implements AutoCloseable {
   private static boolean sendsBytes(SocketChannel client) throws IOException {
     try (Selector selector = Selector.open()) {
       client.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-      selector.select(LOCAL_TIMEOUT_MILLIS);
+      selector.select(LOCAL_TIMEOUT.toMillis());
     }
     client.configureBlocking(true);
     return client.socket().getInputStream().available() > 0;

@@ -4,6 +4,7 @@ import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.HttpProxy;
+import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.NetworkPathFault.Cause;
 import io.sealift.net.dial.NetworkPathProbe;

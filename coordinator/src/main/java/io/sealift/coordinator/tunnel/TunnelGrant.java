@@ -1,7 +1,7 @@
 package io.sealift.coordinator.tunnel;
 
 import io.sealift.model.RegionId;
-import io.sealift.net.tunnel.LoopbackSockets;
+import io.sealift.net.dial.LoopbackSockets;
 import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.model.RegionId;
-import io.sealift.net.tunnel.LoopbackSockets;
-import io.sealift.net.tunnel.LoopbackSockets.CallerKind;
+import io.sealift.net.dial.LoopbackSockets;
+import io.sealift.net.dial.LoopbackSockets.CallerKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -1,4 +1,4 @@
-package io.sealift.net.tunnel;
+package io.sealift.net.dial;
 
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.security.signature.Hashes;
@@ -85,7 +85,21 @@ public final class LoopbackSockets {
     return new InetSocketAddress("127.0.0.1", port);
   }
 
-  static SocketChannel tuned(SocketChannel channel) throws IOException {
+  /** Connects to a listener of this machine, from a caller's address. */
+  public static SocketChannel connect(Endpoint listener, String callerAddress) throws IOException {
+    InetSocketAddress port = ofListener(listener);
+    SocketChannel channel = SocketChannel.open();
+    try {
+      tuned(channel).bind(sourceFor(port, callerAddress)).connect(port);
+      return channel;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  /** Gives the channel small buffers, and makes it send at once. */
+  public static SocketChannel tuned(SocketChannel channel) throws IOException {
     return channel
         .setOption(StandardSocketOptions.TCP_NODELAY, true)
         .setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES)
@@ -93,7 +107,7 @@ public final class LoopbackSockets {
   }
 
   /** Connects the channel to a new one, and returns that. Java has no {@code socketpair}. */
-  static SocketChannel otherEndOf(SocketChannel channel) throws IOException {
+  public static SocketChannel otherEndOf(SocketChannel channel) throws IOException {
     try (ServerSocketChannel listener = ServerSocketChannel.open()) {
       listener.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES).bind(at(0));
       tuned(channel).connect(listener.getLocalAddress());
