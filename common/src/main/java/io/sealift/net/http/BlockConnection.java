@@ -52,6 +52,7 @@ public final class BlockConnection implements PullConnection {
   }
 
   private final Endpoint endpoint;
+  private final boolean isTunnel;
   private final SocketChannel channel;
   private final Selector selector;
   private final Duration progress;
@@ -68,6 +69,7 @@ public final class BlockConnection implements PullConnection {
 
   private BlockConnection(DialedConnection dialed, Duration progress) throws IOException {
     this.endpoint = dialed.way().endpoint();
+    this.isTunnel = dialed.way().tunnel().isPresent();
     this.progress = progress;
     this.channel = dialed.channel();
     this.roundTripNanos = dialed.roundTripNanos();
@@ -107,6 +109,11 @@ public final class BlockConnection implements PullConnection {
   @Override
   public Endpoint endpoint() {
     return endpoint;
+  }
+
+  @Override
+  public boolean isTunnel() {
+    return isTunnel;
   }
 
   @Override

@@ -17,6 +17,11 @@ public interface PullConnection extends AutoCloseable {
 
   Endpoint endpoint();
 
+  /** Whether the connection leads through the head office's port. */
+  default boolean isTunnel() {
+    return false;
+  }
+
   /** How long it took to connect, which is one round trip. */
   long roundTripNanos();
 

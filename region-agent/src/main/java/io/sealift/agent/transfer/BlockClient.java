@@ -195,7 +195,10 @@ public final class BlockClient implements AutoCloseable {
       throws FailureException {
     Dialer port = blockPort(source, stop);
     @Nullable PullConnection kept = takeIdle(new PoolKey(source.name(), port.endpoint()));
-    if (kept != null) {
+    if (kept != null && kept.isTunnel() && port.lastRoute().orElse(port.ways().get(0)).isDirect()) {
+      // A tunnel that is always reused would keep a long copy from a port that has opened.
+      kept.close();
+    } else if (kept != null) {
       try {
         return exchange(kept, heads, stop, answer);
       } catch (FailureException e) {
