@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.StopSignal;
@@ -132,6 +133,9 @@ public final class BlockClient implements AutoCloseable {
       if (SourceAgentSelector.retryMayHelp(e.code())) {
         proved.invalidate(source);
       }
+      if (e.code() == FailureCode.SOURCE_UNREACHABLE) {
+        closeIdle(source);
+      }
       throw e;
     }
   }
@@ -225,6 +229,17 @@ public final class BlockClient implements AutoCloseable {
         connection.close();
       }
     }
+  }
+
+  /** If a firewall has closed the route, each pooled connection would cost another timeout. */
+  private synchronized void closeIdle(AgentRegistered source) {
+    idle.forEach(
+        (key, connections) -> {
+          if (key.agent().equals(source.name())) {
+            connections.forEach(PullConnection::close);
+            connections.clear();
+          }
+        });
   }
 
   void count(int bytes) {
