@@ -58,6 +58,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
@@ -275,7 +276,8 @@ public final class Coordinator implements AutoCloseable {
     if (agents.admits(message.region(), at)) {
       backups.onAgentMessage(message);
     }
-    agents.links().onAgentMessage(message);
+    var believed = message instanceof AgentRegistered agent ? policy.believed(agent) : message;
+    agents.links().onAgentMessage(believed);
     agents.diagnoses().onAgentMessage(message, at);
     agents.views().onAgentMessage(message, at);
     lastUses.onAgentMessage(view, message, at);

@@ -40,6 +40,10 @@ public final class ClientWebSocket implements AutoCloseable {
   public static final int MESSAGE_BYTES = 8_000;
 
   private static final int MAX_QUEUED_BYTES = 64 << 10;
+
+  /** A frame's header has two bytes up to this size, and else four (RFC 6455, section 5.2). */
+  private static final int MAX_SHORT_FRAME_BYTES = 125;
+
   private static final int NORMAL_CLOSURE = 1000;
   private static final long SHORTEST_PAUSE_NANOS = 50_000;
   private static final long LONGEST_PAUSE_NANOS = 20_000_000;
@@ -168,7 +172,8 @@ public final class ClientWebSocket implements AutoCloseable {
 
     @Override
     public void onMessage(WebSocket same, ByteString message) {
-      socket.resetFramingLimit();
+      // Pings stay counted, because OkHttp queues its answers without a limit.
+      socket.delivered(message.size() + (message.size() <= MAX_SHORT_FRAME_BYTES ? 2 : 4));
       try {
         for (ByteBuffer bytes = message.asByteBuffer(); bytes.hasRemaining(); ) {
           local.join().write(bytes);

@@ -71,6 +71,14 @@ final class OkHttpSocketAdapter extends Socket {
   }
 
   /**
+   * Takes delivered bytes off that count. Unlike a reset, this also limits what arrives between
+   * them.
+   */
+  void delivered(int bytes) {
+    framingBytes -= bytes;
+  }
+
+  /**
    * Whether the server may have closed this connection as idle: it was reused, and no byte of the
    * response has arrived.
    */

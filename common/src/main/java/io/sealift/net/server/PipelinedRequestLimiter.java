@@ -7,26 +7,38 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 
 /**
  * Closes an anonymous connection that sends requests faster than it reads the responses, because
- * Vert.x keeps both in memory. A connection has two instances: one sees the raw bytes, because TLS
- * messages can also demand responses, and one sees HTTP messages. Confined to its connection's
- * event loop.
+ * Vert.x keeps both in memory. It also closes one that sends a body in tiny chunks. A connection
+ * has two instances: one sees the raw bytes, because TLS messages can also demand responses, and
+ * one sees HTTP messages. Confined to its connection's event loop.
  */
 final class PipelinedRequestLimiter extends ChannelDuplexHandler {
   private static final int MAX_WAITING_REQUESTS = 64;
 
+  /** Each piece of a body costs the event loop about as much as a whole packet. */
+  private static final int MAX_TINY_CHUNKS = 256;
+
+  private static final int TINY_BYTES = 256;
+
   private int waiting;
+  private int tinyChunks;
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof HttpRequest) {
       waiting++;
+    } else if (message instanceof HttpContent chunk
+        && !(chunk instanceof LastHttpContent)
+        && chunk.content().readableBytes() < TINY_BYTES) {
+      tinyChunks++;
     }
     boolean isUnread = !(message instanceof HttpContent) && !context.channel().isWritable();
-    if (cutIf(isUnread || waiting > MAX_WAITING_REQUESTS, context)) {
+    if (cutIf(
+        isUnread || waiting > MAX_WAITING_REQUESTS || tinyChunks > MAX_TINY_CHUNKS, context)) {
       ReferenceCountUtil.release(message);
     } else {
       context.fireChannelRead(message);

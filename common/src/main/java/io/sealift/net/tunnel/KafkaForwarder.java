@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the broker's address {@code localhost:PORT} on a site, and carries each connection through
  * a tunnel. Kafka's clients always go to the address that the broker advertises, so the port is the
- * same in the whole cluster. Agents on one machine share it: the first one listens, and another
- * takes over when that one stops. Thread-safe.
+ * same in the whole cluster. Agents of one user on one machine share it: the first one listens, and
+ * another takes over when that one stops. Thread-safe.
  */
 public final class KafkaForwarder implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaForwarder.class);
@@ -59,7 +59,10 @@ public final class KafkaForwarder implements AutoCloseable {
       listener.bind(address, MAX_CONNECTIONS);
       while (true) {
         SocketChannel accepted = listener.accept();
-        if (connections.size() < MAX_CONNECTIONS) {
+        // Other users of this machine must not use up the site's tunnels and traffic.
+        if (connections.size() < MAX_CONNECTIONS
+            && SocketOwners.read()
+                .isTrusted((InetSocketAddress) accepted.getRemoteAddress(), address.getPort())) {
           connections.add(accepted);
           runtime.start("tunnel", () -> forward(accepted));
         } else {

@@ -13,13 +13,7 @@ public interface TunnelCredentials {
   Optional<TunnelProof> prove(String challenge, TunnelTarget target) throws IOException;
 
   static TunnelCredentials of(AccessKey key) {
-    // A record, so that the dialers of one key are equal, and share their remembered route.
-    record OfKey(AccessKey key) implements TunnelCredentials {
-      @Override
-      public Optional<TunnelProof> prove(String challenge, TunnelTarget target) {
-        return Optional.of(TunnelProof.of(key, challenge, target));
-      }
-    }
+
     return new OfKey(key);
   }
 
@@ -29,5 +23,13 @@ public interface TunnelCredentials {
    */
   static TunnelCredentials ofSite(Path file) {
     return (challenge, target) -> Optional.of(TunnelProof.of(file, challenge, target));
+  }
+
+  /** A record, so that the dialers of one key are equal, and share their remembered route. */
+  record OfKey(AccessKey key) implements TunnelCredentials {
+    @Override
+    public Optional<TunnelProof> prove(String challenge, TunnelTarget target) {
+      return Optional.of(TunnelProof.of(key, challenge, target));
+    }
   }
 }

@@ -261,7 +261,7 @@ public final class EngineDecider {
    * @param heardAt when the registration arrived, by the {@link EngineClock}
    */
   public void agentRegistered(AgentMessage.AgentRegistered agent, Instant heardAt) {
-    roster.heard(agent, heardAt);
+    roster.heard(policy.believed(agent), heardAt);
     absences.heard(agent.region(), agent.program(), heardAt);
     visits.add(agent.region());
   }

@@ -51,4 +51,11 @@ public final class PeerPlanner {
     }
     return PeerPlan.of(state, used);
   }
+
+  /** Whether a copy has used the link within the last minute, as far as {@link #plan} has seen. */
+  public synchronized boolean isInUse(RegionId source, RegionId target, Instant now) {
+    return lastUsed
+        .getOrDefault(new Link(source, target), Instant.MIN)
+        .isAfter(now.minus(Duration.ofMinutes(1)));
+  }
 }

@@ -311,16 +311,7 @@ public record ReplicationPlanner(
     List<Image> sources = sources(version, region);
     Optional<RegionId> hub = RegionSettings.of(state(), region).via();
     if (sources.isEmpty() && !sources(version).isEmpty()) {
-      return hub.isPresent()
-          ? waitsFor(hub.get(), version)
-          : new Blocked(
-              "waits for %s, to spare the uplinks of the branches that have it"
-                  .formatted(
-                      selector(version, region)
-                          .awaitedRegion()
-                          .map(RegionId::value)
-                          .orElse("an open region")),
-              false);
+      return hub.isPresent() ? waitsFor(hub.get(), version) : waitsForOpenSource(version, region);
     }
     if (sources.isEmpty()) {
       boolean mayReturn =
@@ -382,5 +373,12 @@ public record ReplicationPlanner(
                   region))
           : new Blocked(e.refusal().text(), true, e.refusal().remedy());
     }
+  }
+
+  private Blocked waitsForOpenSource(VersionId version, RegionId region) {
+    String source =
+        selector(version, region).awaitedRegion().map(RegionId::value).orElse("an open region");
+    return new Blocked(
+        "waits for %s, to spare the uplinks of the branches that have it".formatted(source), false);
   }
 }

@@ -50,7 +50,23 @@ public record ClusterAdmission(
           "it does not know this site, or the region was removed, or this machine was replaced",
           true);
     }
-    return site.grant(destination(site.region(), target), () -> isMember(site));
+    TunnelGrant.Destination to = destination(site.region(), target);
+    return site.grant(
+        to,
+        () ->
+            isMember(site)
+                && !(to instanceof TunnelGrant.CalledAgent called
+                    && !called.isProbe()
+                    && !mayCopy(site.region(), called.region())));
+  }
+
+  /** Whether the caller may cause more traffic at the source than a probe does. */
+  private boolean mayCopy(RegionId caller, RegionId source) {
+    Instant now = clock.instant();
+    view.visit(state -> agents.peers().plan(state, now));
+    return source.equals(caller)
+        || tunnels.local().agent().filter(own -> own.id().region().equals(caller)).isPresent()
+        || agents.peers().isInUse(source, caller, now);
   }
 
   private boolean isMember(SiteIdentity site) {
@@ -148,6 +164,7 @@ public record ClusterAdmission(
             .certificateSha256();
     return new TunnelGrant.CalledAgent(
         source,
+        !mayCopy(caller, source),
         callId ->
             tunnels
                 .sites()

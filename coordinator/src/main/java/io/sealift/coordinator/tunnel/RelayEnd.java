@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,8 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
 
   final Channel channel;
   private volatile @Nullable RelayEnd other;
+  private volatile boolean isPaused;
+  private final AtomicBoolean isFinishing = new AtomicBoolean();
 
   RelayEnd(Channel channel) {
     this.channel = channel;
@@ -30,7 +33,29 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
   void relayTo(RelayEnd receiver) {
     other = receiver;
     channel.closeFuture().addListener(closed -> receiver.finish());
-    channel.config().setAutoRead(true);
+    updateReading();
+  }
+
+  private void updateReading() {
+    RelayEnd receiver = other;
+    channel.config().setAutoRead(!isPaused && (receiver == null || receiver.channel.isWritable()));
+  }
+
+  /** Stops reading for this time. Call it on the event loop. */
+  final void pause(long nanos) {
+    if (nanos > 0 && !isPaused) {
+      isPaused = true;
+      updateReading();
+      channel
+          .eventLoop()
+          .schedule(
+              () -> {
+                isPaused = false;
+                updateReading();
+              },
+              nanos,
+              TimeUnit.NANOSECONDS);
+    }
   }
 
   void send(ByteBuf bytes) {
@@ -40,10 +65,10 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
   /** Closes the connection when its remaining bytes are sent. */
   final void finish() {
     other = null;
-    if (channel.isOpen()) {
+    if (channel.isOpen() && !isFinishing.getAndSet(true)) {
       var deadline = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
       channel.closeFuture().addListener(closed -> deadline.cancel(false));
-      channel.config().setAutoRead(true);
+      updateReading();
       sendEnd();
     }
   }
@@ -70,7 +95,7 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     RelayEnd sender = other;
     if (sender != null) {
-      sender.channel.config().setAutoRead(channel.isWritable());
+      sender.updateReading();
     }
   }
 

@@ -26,9 +26,11 @@ public record TunnelGrant(
   /**
    * An agent that must dial back.
    *
+   * @param isProbe whether no copy needs the tunnel, so that it may carry only a handshake
    * @param call sends it the id of the call; may block
    */
-  public record CalledAgent(RegionId region, Consumer<String> call) implements Destination {}
+  public record CalledAgent(RegionId region, boolean isProbe, Consumer<String> call)
+      implements Destination {}
 
   /** The tunnel that waits for this agent to dial back. */
   public record WaitingCall(String callId) implements Destination {}

@@ -2,6 +2,7 @@ package io.sealift.coordinator.tunnel;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.net.dial.LoopbackSockets;
@@ -30,6 +31,14 @@ final class TunnelLimits {
   /** How often a site may make another dial back. Each call costs the other about 5 kB. */
   static final int CALLS_PER_MINUTE = 300;
 
+  /** The calls that a site may make without a copy. A probe needs two. */
+  static final int PROBE_CALLS_PER_HOUR = 20;
+
+  /** Enough for a TLS handshake. */
+  static final int PROBE_BYTES = 8_000;
+
+  private static final int FRAMES_PER_SECOND = 5_000;
+
   /** The sizes allow 300 sites. A tunnel to a stalled receiver holds about 100 KiB. */
   private enum Pool {
     KAFKA(4_096),
@@ -46,6 +55,11 @@ final class TunnelLimits {
   private final Map<Pool, FairShareLimiter<String>> pools = new EnumMap<>(Pool.class);
   private final Cache<List<String>, AtomicInteger> calls =
       Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).executor(Runnable::run).build();
+
+  private final Cache<List<String>, AtomicInteger> probes =
+      Caffeine.newBuilder().expireAfterWrite(Duration.ofHours(1)).executor(Runnable::run).build();
+  private final Cache<String, FrameRateLimiter> frames =
+      Caffeine.newBuilder().expireAfterAccess(Duration.ofDays(1)).executor(Runnable::run).build();
 
   TunnelLimits(MeterRegistry meters) {
     for (Pool pool : Pool.values()) {
@@ -64,10 +78,7 @@ final class TunnelLimits {
    */
   Optional<Runnable> acquire(TunnelGrant grant, boolean isKafka) {
     if (grant.destination() instanceof TunnelGrant.CalledAgent agent
-        && calls
-                .get(List.of(grant.caller(), agent.region().value()), any -> new AtomicInteger())
-                .incrementAndGet()
-            > CALLS_PER_MINUTE) {
+        && !mayCall(grant.caller(), agent)) {
       return Optional.empty();
     }
     Pool ofBlocks = grant.kind() == LoopbackSockets.CallerKind.SITE ? Pool.COPIES : Pool.USERS;
@@ -76,5 +87,18 @@ final class TunnelLimits {
     return slots.tryAcquire(grant.caller())
         ? Optional.of(() -> slots.release(grant.caller()))
         : Optional.empty();
+  }
+
+  private boolean mayCall(String caller, TunnelGrant.CalledAgent agent) {
+    AtomicInteger made =
+        (agent.isProbe() ? probes : calls)
+            .get(List.of(caller, agent.region().value()), any -> new AtomicInteger());
+    return made.incrementAndGet() <= (agent.isProbe() ? PROBE_CALLS_PER_HOUR : CALLS_PER_MINUTE);
+  }
+
+  FrameRateLimiter framesOf(TunnelGrant grant) {
+    return frames.get(
+        grant.sourceAddress(),
+        any -> new FrameRateLimiter(FRAMES_PER_SECOND, Ticker.systemTicker()));
   }
 }

@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,41 +145,58 @@ public final class TunnelServer {
 
   private void open(
       Context context, WebSocketEnd caller, TunnelRequest request, TunnelGrant grant) {
-    boolean isKafka = request.target().equals(TunnelTarget.KAFKA);
-    caller.watch(
-        request.heartbeats(),
-        () ->
-            context
-                .executeBlocking(grant.isValid()::getAsBoolean, false)
-                .onSuccess(
-                    isValid -> {
-                      if (!isValid) {
-                        caller.abort();
-                      }
-                    }));
+    Consumer<Runnable> admitted =
+        next ->
+            caller.detach(
+                limits.framesOf(grant),
+                () -> {
+                  caller.watch(request.heartbeats(), () -> recheck(context, caller, grant));
+                  next.run();
+                });
     if (grant.destination() instanceof TunnelGrant.WaitingCall answered) {
-      answer(caller, new Call(grant.caller(), answered.callId()));
+      // An answer needs no slot, because the waiting tunnel has one.
+      WebSocketEnd other = waiting.remove(new Call(grant.caller(), answered.callId()));
+      if (other == null) {
+        caller.refuse("nobody waits for this tunnel", false);
+      } else {
+        caller.channel.closeFuture().addListener(closed -> other.finish());
+        admitted.accept(() -> caller.join(other));
+      }
       return;
     }
+    boolean isKafka = request.target().equals(TunnelTarget.KAFKA);
     Optional<Runnable> release = limits.acquire(grant, isKafka);
     if (release.isEmpty()) {
       caller.refuse(grant.caller() + " opens too many tunnels", false);
       return;
     }
     caller.channel.closeFuture().addListener(closed -> release.get().run());
-    caller.guarded.release();
     if (isKafka) {
       TcpSocketTuning.leaveKeepAliveToPeer(caller.channel);
     }
-    if (grant.destination() instanceof TunnelGrant.LocalPort port) {
-      connect(caller, port.address(), grant.sourceAddress(), isKafka ? "Kafka" : "agent");
-    } else {
-      call(context, caller, (TunnelGrant.CalledAgent) grant.destination());
-    }
+    admitted.accept(
+        grant.destination() instanceof TunnelGrant.LocalPort port
+            ? () ->
+                connect(caller, port.address(), grant.sourceAddress(), isKafka ? "Kafka" : "agent")
+            : () -> call(context, caller, (TunnelGrant.CalledAgent) grant.destination()));
+  }
+
+  private static void recheck(Context context, WebSocketEnd caller, TunnelGrant grant) {
+    context
+        .executeBlocking(grant.isValid()::getAsBoolean, false)
+        .onSuccess(
+            isValid -> {
+              if (!isValid) {
+                caller.abort();
+              }
+            });
   }
 
   private void call(Context context, WebSocketEnd caller, TunnelGrant.CalledAgent agent) {
     Call call = new Call(agent.region().value(), UUID.randomUUID().toString());
+    if (agent.isProbe()) {
+      caller.limitTo(TunnelLimits.PROBE_BYTES);
+    }
     waiting.put(call, caller);
     caller
         .channel
@@ -192,17 +210,6 @@ public final class TunnelServer {
             DIAL_BACK_SECONDS,
             TimeUnit.SECONDS);
     context.executeBlocking(Executors.callable(() -> agent.call().accept(call.id())), false);
-  }
-
-  // An answer needs no slot, because the waiting tunnel has one.
-  private void answer(WebSocketEnd agent, Call call) {
-    WebSocketEnd caller = waiting.remove(call);
-    if (caller == null) {
-      agent.refuse("nobody waits for this tunnel", false);
-    } else {
-      agent.guarded.release();
-      agent.join(caller);
-    }
   }
 
   private static void connect(

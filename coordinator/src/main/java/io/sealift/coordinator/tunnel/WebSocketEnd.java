@@ -1,8 +1,10 @@
 package io.sealift.coordinator.tunnel;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -15,7 +17,6 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
-import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.ReferenceCountUtil;
 import io.sealift.net.http.ClientWebSocket;
@@ -28,6 +29,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.StreamSupport;
 
 /**
  * The caller's connection of a tunnel. It uses Netty's WebSockets directly, because Vert.x queues
@@ -38,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class WebSocketEnd extends RelayEnd {
   private static final int TICK_SECONDS = 2;
   private static final int CHECK_SECONDS = 10;
+  private static final int ANONYMOUS_FRAMES_PER_SECOND = 100;
 
   /** Below the 25 s of TCP keep-alive, so that a tunnel does not pay for both. */
   private static final int HEARTBEAT_SECONDS = 24;
@@ -55,6 +59,13 @@ final class WebSocketEnd extends RelayEnd {
   final CompletableFuture<String> request = new CompletableFuture<>();
   private final AtomicInteger idleSeconds = new AtomicInteger();
   private volatile boolean isOpen;
+  private final AtomicLong bytesLeft = new AtomicLong(Long.MAX_VALUE);
+
+  // Confined to the event loop.
+  private FrameRateLimiter frames =
+      new FrameRateLimiter(ANONYMOUS_FRAMES_PER_SECOND, Ticker.systemTicker());
+  private long pauseNanos;
+  private boolean isAborted;
 
   WebSocketEnd(ConnectionGuard.GuardedConnection guarded) {
     super(guarded.channel());
@@ -77,13 +88,59 @@ final class WebSocketEnd extends RelayEnd {
         || pipeline.last() instanceof HttpRequestDecoder)) {
       pipeline.removeLast();
     }
-    pipeline.addLast(new WebSocketFrameAggregator(ClientWebSocket.MESSAGE_BYTES), this);
+    pipeline.addLast(this);
     new WebSocketServerHandshaker13(TunnelRequest.PATH, null, false, ClientWebSocket.MESSAGE_BYTES)
         .handshake(channel, upgrade)
         .addListener(sent -> channel.writeAndFlush(new TextWebSocketFrame(challenge)));
     upgrade.release();
 
     channel.config().setAutoRead(true);
+  }
+
+  /**
+   * Moves an admitted tunnel to the server's other event loop, and runs {@code next} there. So
+   * strangers at the API cannot delay a site's Kafka, and blocks do not delay the API.
+   *
+   * @param ofCaller is shared by all tunnels of the caller
+   */
+  void detach(FrameRateLimiter ofCaller, Runnable next) {
+    guarded.release();
+    frames = ofCaller;
+    EventLoop api = channel.eventLoop();
+    var loop =
+        (EventLoop)
+            StreamSupport.stream(api.parent().spliterator(), false)
+                .filter(each -> each != api)
+                .findFirst()
+                .orElse(api);
+    channel.config().setAutoRead(false);
+    channel
+        .deregister()
+        .addListener(
+            left ->
+                loop.register(channel)
+                    .addListener(
+                        arrived -> {
+                          if (arrived.isSuccess()) {
+                            pause(frames.charge(0));
+                            next.run();
+                          }
+                        }));
+  }
+
+  /** Closes the tunnel after this many bytes in both directions together. */
+  void limitTo(long bytes) {
+    bytesLeft.set(bytes);
+  }
+
+  /** Counts relayed bytes, and returns whether they may pass. */
+  private boolean passes(ByteBuf bytes) {
+    idleSeconds.set(0);
+    boolean isWithinLimit = bytesLeft.addAndGet(-bytes.readableBytes()) >= 0;
+    if (!isWithinLimit) {
+      abort();
+    }
+    return isWithinLimit;
   }
 
   /**
@@ -144,8 +201,11 @@ final class WebSocketEnd extends RelayEnd {
 
   @Override
   void send(ByteBuf bytes) {
-    idleSeconds.set(0);
-    channel.writeAndFlush(new BinaryWebSocketFrame(bytes));
+    if (passes(bytes)) {
+      channel.writeAndFlush(new BinaryWebSocketFrame(bytes));
+    } else {
+      bytes.release();
+    }
   }
 
   // The caller closes the connection. If we did while it still sends, a reset could destroy our
@@ -162,18 +222,38 @@ final class WebSocketEnd extends RelayEnd {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (isOpen && message instanceof BinaryWebSocketFrame data) {
-      idleSeconds.set(0);
-      super.channelRead(context, data.content().retain());
-    } else if (isOpen && message instanceof PingWebSocketFrame ping && channel.isWritable()) {
-      channel.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
-    } else if (message instanceof TextWebSocketFrame text && !request.isDone()) {
-      request.complete(text.text());
-    } else if (message instanceof CloseWebSocketFrame
-        || (message instanceof WebSocketFrame && !isOpen)) {
-      sendEnd();
-      abort();
+    if (message instanceof WebSocketFrame frame && !isAborted) {
+      pauseNanos = Math.max(pauseNanos, frames.charge(frame.content().readableBytes()));
+      read(context, frame);
     }
     ReferenceCountUtil.release(message);
+    if (pauseNanos > 0) {
+      channel.config().setAutoRead(false);
+    }
+  }
+
+  private void read(ChannelHandlerContext context, WebSocketFrame frame) {
+    if (frame instanceof TextWebSocketFrame text && !request.isDone()) {
+      request.complete(text.text());
+    } else if (!isOpen
+        || frame instanceof CloseWebSocketFrame
+        || frame instanceof TextWebSocketFrame) {
+      isAborted = true;
+      sendEnd();
+      abort();
+    } else if (frame instanceof PingWebSocketFrame) {
+      if (channel.isWritable() && pauseNanos == 0) {
+        channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+      }
+    } else if (!(frame instanceof PongWebSocketFrame) && passes(frame.content())) {
+      super.channelRead(context, frame.content().retain());
+    }
+  }
+
+  // The pause starts here, so that it pays for all frames of the last read.
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    pause(pauseNanos);
+    pauseNanos = 0;
   }
 }

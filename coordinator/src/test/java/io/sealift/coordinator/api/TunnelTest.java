@@ -381,4 +381,18 @@ class TunnelTest {
     assertThat(broker.getInputStream().read()).isEqualTo(7);
     assertCarries(broker, client);
   }
+
+  @Test
+  void withoutACopyABranchGetsOnlyTheBytesOfAProbe() throws Exception {
+    api.cluster.put(Region.configured(new RegionId("shop")));
+    Dialer toWest =
+        dialer(holder("agent-shop"), TunnelTarget.ofAgent(agentOf(WEST), PortKind.BLOCK));
+    Future<DialedConnection> waiting = inBackground(() -> toWest.open(LONG));
+    new DialBack(holder("agent-west")).answer((ViewMessage.TunnelWanted) calls.take(), listener);
+    try (Socket west = target.accept();
+        DialedConnection shop = waiting.get()) {
+      shop.socket().getOutputStream().write(new byte[20_000]);
+      assertThat(west.getInputStream().readNBytes(20_000).length).isBetween(1, 8_000);
+    }
+  }
 }

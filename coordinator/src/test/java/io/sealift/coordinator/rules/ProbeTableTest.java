@@ -3,6 +3,7 @@ package io.sealift.coordinator.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
@@ -13,6 +14,8 @@ import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,5 +70,20 @@ class ProbeTableTest {
 
     assertThat(table.expected(new RegionId(source), new RegionId(target), (by, any) -> true))
         .isEqualTo(expected);
+  }
+
+  @Test
+  void aBranchCannotClaimToBeTheHeadOffice() {
+    RegionId office = new RegionId("office");
+    RegionId liar = new RegionId("liar");
+    for (RegionId region : List.of(office, liar)) {
+      table.registered(
+          TestPolicies.defaults(Set.of(office))
+              .believed(
+                  TestAgents.agent("agent", region, 1, 1, Instant.EPOCH)
+                      .withTunnel(Optional.of(new TunnelAccess(true)))));
+    }
+    assertThat(table.ofSource(office, true, (by, probe) -> true)).isEqualTo(Reachability.OPEN);
+    assertThat(table.ofSource(liar, true, (by, probe) -> true)).isEqualTo(Reachability.RELAYED);
   }
 }

@@ -8,9 +8,12 @@ import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.dial.LoopbackSockets.CallerKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TunnelLimitsTest {
   private final TunnelLimits limits = new TunnelLimits(new SimpleMeterRegistry());
@@ -44,18 +47,33 @@ class TunnelLimitsTest {
     assertThat(takeAll(grant(CallerKind.SITE, "shop"))).hasSize(TunnelLimits.PER_CALLER);
   }
 
-  @Test
-  void aSiteCannotMakeAnotherDialBackWithoutEnd() {
+  @ParameterizedTest
+  @CsvSource({
+    "false, " + TunnelLimits.CALLS_PER_MINUTE,
+    "true, " + TunnelLimits.PROBE_CALLS_PER_HOUR
+  })
+  void aSiteCannotMakeAnotherDialBackWithoutEnd(boolean isProbe, int calls) {
     var call =
         new TunnelGrant(
             CallerKind.SITE,
             "shop",
-            new TunnelGrant.CalledAgent(new RegionId("metered"), id -> {}),
+            new TunnelGrant.CalledAgent(new RegionId("metered"), isProbe, id -> {}),
             () -> true);
-    for (int i = 0; i < TunnelLimits.CALLS_PER_MINUTE; i++) {
+    for (int i = 0; i < calls; i++) {
       limits.acquire(call, false).orElseThrow().run();
     }
     assertThat(limits.acquire(call, false)).isEmpty();
     assertThat(limits.acquire(grant(CallerKind.SITE, "shop"), false)).isPresent();
+  }
+
+  @Test
+  void onlySmallFramesBeyondTheBurstCauseAPause() {
+    AtomicLong now = new AtomicLong();
+    var frames = new FrameRateLimiter(10, now::get);
+    assertThat(IntStream.range(0, 1_000).mapToLong(any -> frames.charge(8_000))).containsOnly(0L);
+    assertThat(IntStream.range(0, 10).mapToLong(any -> frames.charge(0))).containsOnly(0L);
+    assertThat(frames.charge(1)).isEqualTo(100_000_000);
+    now.addAndGet(200_000_000);
+    assertThat(frames.charge(1)).isZero();
   }
 }

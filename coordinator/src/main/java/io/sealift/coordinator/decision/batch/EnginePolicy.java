@@ -2,6 +2,8 @@ package io.sealift.coordinator.decision.batch;
 
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Region;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.TunnelAccess;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -93,5 +95,15 @@ public record EnginePolicy(
   /** Returns how long after its end a successful job of a replication rule moves to the archive. */
   public Duration archiveRuleJobsAfter() {
     return Collections.min(List.of(archiveAfter, Duration.ofDays(1)));
+  }
+
+  /**
+   * Returns the registration without a claim to run at the head office, unless the settings name
+   * its region. A branch could otherwise make itself the preferred source.
+   */
+  public AgentMessage.AgentRegistered believed(AgentMessage.AgentRegistered agent) {
+    return knownRegions.contains(Region.configured(agent.region()))
+        ? agent
+        : agent.withTunnel(agent.tunnel().map(claim -> new TunnelAccess(false)));
   }
 }
