@@ -93,7 +93,8 @@ class InterruptedCopyTest extends WithTwoVersions {
     try (FaultProxy proxy =
         cluster.throughProxy(FaultProxy.Fault.OUTAGE, 1 << 30, Integer.MAX_VALUE)) {
       expect(attempt(), SegmentSealed.class);
-      assertThat(cluster.south.spareFiles("")).isEmpty();
+      // Only the checks of reused blocks stay, for the next version.
+      assertThat(cluster.south.spareFiles("")).isEqualTo(cluster.south.spareFiles("checks."));
       versions.commit(cluster.south, copy);
       return proxy.answered();
     }

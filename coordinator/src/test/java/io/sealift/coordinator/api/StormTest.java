@@ -169,16 +169,18 @@ final class StormTest extends UnwantedRequests {
 
   @Test
   void aBodyOfVeryManySmallChunksEndsAtItsLimit() throws IOException {
-    String request =
+    String head =
         head(
-                "POST / HTTP/1.1",
-                "Host: x",
-                "Content-Type: application/x-www-form-urlencoded",
-                "Transfer-Encoding: chunked")
-            + "1\r\na\r\n".repeat(70_000)
-            + "0\r\n\r\n";
+            "POST / HTTP/1.1",
+            "Host: x",
+            "Content-Type: application/x-www-form-urlencoded",
+            "Transfer-Encoding: chunked");
+    String end = "0\r\n\r\n";
 
-    assertThat(api.exchange(request)).startsWith("HTTP/1.1 413 ");
+    assertThat(api.exchange(head + ("400\r\n" + "a".repeat(0x400) + "\r\n").repeat(70) + end))
+        .startsWith("HTTP/1.1 413 ");
+    // Tiny chunks cost so much that the connection is cut long before that limit.
+    assertThat(api.exchange(head + "1\r\na\r\n".repeat(70_000) + end)).isEmpty();
   }
 
   @Test
