@@ -868,6 +868,9 @@
             <dependency>ch.qos.logback:logback-core</dependency>
             <!-- Netty's other parts need it at run time. -->
             <dependency>io.netty:netty-buffer</dependency>
+            <!-- Only the application's tests name them, but its roles need them at run time. -->
+            <dependency>io.micrometer:micrometer-core</dependency>
+            <dependency>io.vertx:vertx-core</dependency>
           </ignoredNonTestScopedDependencies>
         </configuration>
       </plugin>

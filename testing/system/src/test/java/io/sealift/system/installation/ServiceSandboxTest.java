@@ -29,8 +29,12 @@ class ServiceSandboxTest {
         Files.readAllLines(SERVICES.resolve("sealift-coordinator.service")).stream()
             .dropWhile(line -> !line.startsWith("ProtectSystem="))
             .takeWhile(line -> !line.isEmpty())
+            // Only the coordinator may bind port 443.
+            .filter(line -> !line.startsWith("#") && !line.endsWith("=CAP_NET_BIND_SERVICE"))
             .toList();
 
-    assertThat(Files.readAllLines(SERVICES.resolve(service))).containsAll(sandbox);
+    assertThat(Files.readAllLines(SERVICES.resolve(service)))
+        .containsAll(sandbox)
+        .contains("CapabilityBoundingSet=");
   }
 }
