@@ -4,7 +4,7 @@
 
   <groupId>io.sealift</groupId>
   <artifactId>sealift-parent</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Sealift</name>
   <description>Copies machine images between regions, sealed with each region's own key.</description>
@@ -53,44 +53,44 @@
     <aliyun-ecs.version>5.11.7</aliyun-ecs.version>
     <aliyun-tea-ecs.version>5.3.0</aliyun-tea-ecs.version>
     <aliyun-tea-kms.version>1.2.3</aliyun-tea-kms.version>
-    <aliyun-tea-openapi.version>0.3.5</aliyun-tea-openapi.version>
-    <aliyun-tea-util.version>0.2.23</aliyun-tea-util.version>
-    <aliyun-tea.version>1.3.0</aliyun-tea.version>
+    <aliyun-tea-openapi.version>0.3.15</aliyun-tea-openapi.version>
+    <aliyun-tea-util.version>0.2.27</aliyun-tea-util.version>
+    <aliyun-tea.version>1.4.2</aliyun-tea.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <xz.version>1.12</xz.version>
+    <xz.version>1.13</xz.version>
     <commons-io.version>2.22.0</commons-io.version>
     <archunit.version>1.5.1</archunit.version>
     <checkstyle.version>12.3.1</checkstyle.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <aws-sdk.version>2.61.7</aws-sdk.version>
     <bouncycastle.version>2.73.11</bouncycastle.version>
     <bouncycastle-provider.version>2.73.12.1</bouncycastle-provider.version>
     <caffeine.version>3.3.1</caffeine.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <httpcore.version>5.4.4</httpcore.version>
-    <jackson.version>2.23.0</jackson.version>
+    <httpcore.version>5.5.1</httpcore.version>
+    <jackson.version>2.23.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <log4j.version>2.26.1</log4j.version>
-    <logback.version>1.6.8</logback.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <okhttp.version>5.5.1</okhttp.version>
-    <okio.version>3.18.1</okio.version>
+    <okio.version>3.19.0</okio.version>
     <picocli.version>4.7.7</picocli.version>
     <jna.version>5.19.1</jna.version>
     <record-builder.version>52</record-builder.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <vertx.version>5.2.3</vertx.version>
-    <hash4j.version>0.22.0</hash4j.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <vertx.version>5.2.5</vertx.version>
+    <hash4j.version>0.31.0</hash4j.version>
+    <zstd.version>1.6.0-3</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -142,7 +142,7 @@
         <!-- Of this version for its files alone; its classes are for an older Vert.x. -->
         <groupId>io.vertx</groupId>
         <artifactId>vertx-openapi</artifactId>
-        <version>4.5.22</version>
+        <version>4.5.36</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -663,7 +663,7 @@
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.14.1</version>
+        <version>1.17.1</version>
       </dependency>
       <dependency>
         <groupId>commons-codec</groupId>
@@ -688,7 +688,7 @@
       <dependency>
         <groupId>org.apache.httpcomponents.client5</groupId>
         <artifactId>httpclient5</artifactId>
-        <version>5.6.5</version>
+        <version>5.7</version>
       </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId>
@@ -713,7 +713,7 @@
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.12</version>
+        <version>1.1.10.13</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
@@ -739,7 +739,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -752,17 +752,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -770,7 +770,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <annotationProcessorPaths>
@@ -877,7 +877,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
@@ -1127,7 +1127,7 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.30.0</version>
+            <version>1.30.2</version>
             <configuration>
               <targetClasses>
                 <param>io.sealift.model.*</param>

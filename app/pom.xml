@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.sealift</groupId>
     <artifactId>sealift-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>sealift-app</artifactId>
@@ -228,7 +228,7 @@
         <!-- What is in the images, for whoever looks for known flaws in it. -->
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.1</version>
+        <version>2.9.3</version>
         <configuration>
           <includeTestScope>false</includeTestScope>
           <includeProvidedScope>false</includeProvidedScope>

@@ -25,7 +25,8 @@ record SocketOwners(String table) {
   static SocketOwners read() throws IOException {
     StringBuilder table = new StringBuilder();
     for (String name : List.of("tcp", "tcp6")) {
-      Path file = Path.of("/proc/self/net", name);
+      // A network namespace belongs to a thread, and "self" would show that of the first thread.
+      Path file = Path.of("/proc/thread-self/net", name);
       if (Files.exists(file)) {
         table.append(Files.readString(file));
       }
