@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description =
         "Compare the speed of Sealift with other programs on this machine. The exit code is 1"
-            + " if a requirement is missed.")
+            + " if a goal is missed, a case fails, or no goal was checked.")
 public final class Bench implements Callable<Integer> {
   @Mixin private BenchOptions options = new BenchOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -61,9 +61,9 @@ public final class Bench implements Callable<Integer> {
     if (options.json != null) {
       JsonReport.write(options.json, machine, groups);
     }
-    boolean met = groups.stream().allMatch(ResultGroup::isMet);
+
     out.println(ResultGroup.summary(groups));
     out.flush();
-    return met ? 0 : 1;
+    return ResultGroup.isSuccess(groups) ? 0 : 1;
   }
 }

@@ -90,9 +90,9 @@ final class BenchRun {
       Path kept = options.debianDisks;
       Path disks =
           Files.createDirectories(kept == null ? work.resolve("disks") : kept.toAbsolutePath());
-      Optional<String> skipReason = createDisks(disks);
-      if (skipReason.isPresent()) {
-        add(ResultGroup.skipped("Debian disks", skipReason.get()));
+      Optional<ResultGroup> withoutDisks = createDisks(disks);
+      if (withoutDisks.isPresent()) {
+        add(withoutDisks.get());
         return;
       }
       if (options.wants(BenchOptions.DEBIAN)) {
@@ -108,9 +108,10 @@ final class BenchRun {
   }
 
   /** Returns the reason if the disks cannot be created. */
-  private Optional<String> createDisks(Path disks) throws InterruptedException {
+  private Optional<ResultGroup> createDisks(Path disks) throws InterruptedException {
+    String title = "Debian disks";
     if (disks.toFile().getUsableSpace() < DEBIAN_SPACE) {
-      return Optional.of("less than 10 GiB free in " + disks);
+      return Optional.of(ResultGroup.skipped(title, "less than 10 GiB free in " + disks));
     }
     Optional<String> missing = DebianVersion.missing();
     if (missing.isEmpty()) {
@@ -118,10 +119,10 @@ final class BenchRun {
       try {
         DebianVersion.createAll(disks);
       } catch (IOException e) {
-        return Optional.of("failed: " + e.getMessage());
+        return Optional.of(ResultGroup.failed(title, e));
       }
     }
-    return missing;
+    return missing.map(reason -> ResultGroup.skipped(title, reason));
   }
 
   private void measureIn(BenchOptions.StorageMedium place, Path parent)
@@ -134,7 +135,7 @@ final class BenchRun {
       for (long bytes : options.imageSizes()) {
         String size = QuantityFormat.bytes(bytes);
         if (work.toFile().getUsableSpace() < SPACE_FACTOR * bytes) {
-          progress.accept("not enough space in %s for images of %s".formatted(parent, size));
+          add(ResultGroup.skipped("images of " + size, "not enough space in " + parent));
           continue;
         }
 

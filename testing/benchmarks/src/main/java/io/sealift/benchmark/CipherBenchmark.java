@@ -46,7 +46,7 @@ public final class CipherBenchmark {
       Costs oldest = ChildProcess.run(Costs.class, CipherBenchmark.class, AGENT + VARIANT + "avx");
       compare(best, oldest, without).report(TITLE, done);
     } catch (IOException e) {
-      done.accept(ResultGroup.skipped(TITLE, "failed: " + e.getMessage()));
+      done.accept(ResultGroup.failed(TITLE, e));
     }
   }
 

@@ -83,8 +83,7 @@ record DataReuseBenchmark(
     try {
       versions = DebianVersion.createFileSystem(disks, type);
     } catch (IOException e) {
-      return new ResultGroupBuilder(
-          List.of(new Outcome.NotMeasured(type, "failed: " + e.getMessage())));
+      return new ResultGroupBuilder(List.of(new Outcome.NotMeasured(type, e)));
     }
     SourceImage.importAs(cluster, type, versions.get(0)).copy(Optional.empty());
     try (SourceImage next = SourceImage.importAs(cluster, type, versions.get(1))) {

@@ -62,8 +62,7 @@ record MultiSiteBenchmark(InterleavedRunner rounds, BenchCluster cluster, Path d
     try {
       outdated = DebianVersion.createOutdated(disks);
     } catch (IOException e) {
-      return new ResultGroupBuilder(
-          List.of(new Outcome.NotMeasured(UPDATED, "failed: " + e.getMessage())));
+      return new ResultGroupBuilder(List.of(new Outcome.NotMeasured(UPDATED, e)));
     }
     if (outdated.packages() == 0) {
       String reason = "there are no updates since Debian's last point release";

@@ -72,8 +72,7 @@ record OutageBenchmark(long bytesPerSecond, OutageSchedule outages, String note)
     try {
       carried = new ReplicationCopyCases(source).throughOutages(link, outages, most);
     } catch (IOException e) {
-      return new ResultGroupBuilder(
-          List.of(new Outcome.NotMeasured(TRAFFIC + note, "failed: " + e.getMessage())));
+      return new ResultGroupBuilder(List.of(new Outcome.NotMeasured(TRAFFIC + note, e)));
     }
     ResultGroupBuilder ratios = new ResultGroupBuilder(List.of());
     ratios.add(

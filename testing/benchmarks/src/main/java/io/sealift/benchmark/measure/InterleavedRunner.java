@@ -81,7 +81,7 @@ public final class InterleavedRunner {
   private final class CaseResults {
     private final Case of;
     private final List<Sample> samples = new ArrayList<>();
-    private Optional<String> failure = Optional.empty();
+    private Optional<IOException> failure = Optional.empty();
 
     CaseResults(Case of) {
       this.of = of;
@@ -93,7 +93,7 @@ public final class InterleavedRunner {
         try {
           step.run();
         } catch (IOException e) {
-          failure = Optional.of("failed: " + e.getMessage());
+          failure = Optional.of(e);
         }
       }
     }
@@ -109,10 +109,13 @@ public final class InterleavedRunner {
       try {
         of.cleanUp.close();
       } catch (IOException e) {
-        failure = failure.or(() -> Optional.of("failed at its end: " + e.getMessage()));
+        failure = failure.or(() -> Optional.of(e));
       }
-      return failure.isPresent() || samples.isEmpty()
-          ? new Outcome.NotMeasured(of.name, failure.orElse("no rounds"))
+      if (failure.isPresent()) {
+        return new Outcome.NotMeasured(of.name, failure.get());
+      }
+      return samples.isEmpty()
+          ? new Outcome.NotMeasured(of.name, "no rounds")
           : new SampleSeries(of.name, of.bytes.orElse(groupBytes), samples);
     }
   }

@@ -3,6 +3,7 @@ package io.sealift.benchmark.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,28 @@ class RequirementTest {
     ResultGroup group = new ResultGroup("group", outcomes, List.of(TWICE));
     assertThat(group.judgements()).isEmpty();
     assertThat(group.isMet()).isTrue();
+  }
+
+  @Test
+  void aRunWithoutACheckedGoalIsNoSuccess() {
+    ResultGroup withoutPeer =
+        new ResultGroup("group", List.of(measured("ours", 1)), List.of(TWICE));
+    assertThat(ResultGroup.isSuccess(List.of(withoutPeer))).isFalse();
+    assertThat(ResultGroup.isSuccess(List.of())).isFalse();
+  }
+
+  @Test
+  void aFailedCaseFailsTheRunAndASkippedOneIsCounted() {
+    ResultGroup met =
+        new ResultGroup(
+            "group", List.of(measured("ours", 1), measured("theirs", 2)), List.of(TWICE));
+    ResultGroup skipped = ResultGroup.skipped("boot", "QEMU is not installed");
+    ResultGroup failed = ResultGroup.failed("copy", new IOException("no space"));
+
+    assertThat(ResultGroup.isSuccess(List.of(met, skipped))).isTrue();
+    assertThat(ResultGroup.isSuccess(List.of(met, failed))).isFalse();
+    assertThat(ResultGroup.summary(List.of(met, skipped, failed)))
+        .isEqualTo("goals: 1 met, 0 missed, 0 not checked; cases: 1 failed, 1 skipped");
   }
 
   @Test
