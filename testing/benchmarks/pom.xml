@@ -81,6 +81,35 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The launcher, the images and the archives take every jar of this folder: none may be left of an earlier build. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>empty-lib</id>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/lib</directory>
+                </fileset>
+                <fileset>
+                  <!-- Not every build writes it, and an old one would name other jars. -->
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>bom.json</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

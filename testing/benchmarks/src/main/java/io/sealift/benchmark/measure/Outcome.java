@@ -20,7 +20,7 @@ public sealed interface Outcome permits SampleSeries, Outcome.Value, Outcome.Not
     }
 
     public NotMeasured(String name, IOException failure) {
-      this(name, "failed: " + failure.getMessage(), true);
+      this(name, String.valueOf(failure.getMessage()), !(failure instanceof CaseSkippedException));
     }
   }
 }

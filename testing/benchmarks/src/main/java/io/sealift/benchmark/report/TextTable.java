@@ -43,9 +43,13 @@ public final class TextTable {
     if (outcome instanceof SampleSeries series) {
       return row(series);
     }
-    return outcome instanceof Outcome.Value value
-        ? line("%-52s %8.2f %s", value.name(), value.value(), value.unit())
-        : line("%-34s not measured: %s", outcome.name(), ((Outcome.NotMeasured) outcome).reason());
+    if (outcome instanceof Outcome.Value value) {
+      return line("%-52s %8.2f %s", value.name(), value.value(), value.unit());
+    }
+    Outcome.NotMeasured absent = (Outcome.NotMeasured) outcome;
+    return line(
+        "%-34s %s: %s",
+        absent.name(), absent.hasFailed() ? "FAILED" : "not measured", absent.reason());
   }
 
   private static String compared(Requirement.Judgement judgement) {

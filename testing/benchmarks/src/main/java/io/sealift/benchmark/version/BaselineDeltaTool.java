@@ -2,6 +2,7 @@ package io.sealift.benchmark.version;
 
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Case;
+import io.sealift.benchmark.measure.CaseSkippedException;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import io.sealift.benchmark.peer.Programs;
@@ -107,7 +108,7 @@ public enum BaselineDeltaTool {
   private static void require(String executable) throws IOException {
     Optional<String> missing = Programs.missing(executable, executable);
     if (missing.isPresent()) {
-      throw new IOException(missing.get());
+      throw new CaseSkippedException(missing.get());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.benchmark.version;
 
 import io.sealift.benchmark.image.TestImage;
+import io.sealift.benchmark.measure.CaseSkippedException;
 import io.sealift.benchmark.peer.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,12 +72,31 @@ public enum DebianVersion {
    */
   public static List<TestImage> createFileSystem(Path directory, String type)
       throws IOException, InterruptedException {
+    Optional<String> missing = missingFor(type);
+    if (missing.isPresent()) {
+      throw new CaseSkippedException(missing.get());
+    }
     Programs.script(
         DebianVersion.class, "create-file-system.sh", directory, List.of(type), TIMEOUT);
     return Stream.of("older", "rebuilt")
         .map(version -> directory.resolve("%s-%s.raw".formatted(type, version)))
         .map(file -> new TestImage(type, file, file.toFile().length()))
         .toList();
+  }
+
+  private static Optional<String> missingFor(String fileSystem) {
+    if (fileSystem.equals("squashfs")) {
+      return Programs.missing("mksquashfs", "squashfs-tools");
+    }
+    if (!System.getProperty("user.name").equals("root")) {
+      return Optional.of("only root can mount a file system");
+    }
+    return switch (fileSystem) {
+      case "xfs" -> Programs.missing("mkfs.xfs", "xfsprogs");
+      case "ntfs" -> Programs.missing("mkntfs", "ntfs-3g");
+      case "btrfs" -> Programs.missing("mkfs.btrfs", "btrfs-progs");
+      default -> Programs.missing("mkfs.ext4", "e2fsprogs");
+    };
   }
 
   public TestImage in(Path directory) {

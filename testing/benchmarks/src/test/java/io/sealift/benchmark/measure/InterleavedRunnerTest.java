@@ -51,7 +51,7 @@ class InterleavedRunnerTest {
         new InterleavedRunner(2, Duration.ofDays(1), Duration.ofDays(1), progress::add)
             .measure(List.of(fails("a"), works("b")), 1, Optional.empty());
 
-    assertThat(outcomes.get(0)).isEqualTo(new Outcome.NotMeasured("a", "failed: no space", true));
+    assertThat(outcomes.get(0)).isEqualTo(new Outcome.NotMeasured("a", "no space", true));
     assertThat(outcomes.get(1)).isInstanceOf(SampleSeries.class);
     assertThat(progress).containsExactly("a, warm-up", "b, warm-up", "b, round 1", "b, round 2");
   }

@@ -52,7 +52,8 @@ class RequirementTest {
     ResultGroup met =
         new ResultGroup(
             "group", List.of(measured("ours", 1), measured("theirs", 2)), List.of(TWICE));
-    ResultGroup skipped = ResultGroup.skipped("boot", "QEMU is not installed");
+    ResultGroup skipped =
+        ResultGroup.failed("rsync", new CaseSkippedException("rsync is not installed"));
     ResultGroup failed = ResultGroup.failed("copy", new IOException("no space"));
 
     assertThat(ResultGroup.isSuccess(List.of(met, skipped))).isTrue();
