@@ -1,7 +1,9 @@
 package io.sealift.system.documentation;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MarkdownTest {
   private static final Path ROOT = Path.of("../..");
@@ -27,8 +30,28 @@ class MarkdownTest {
 
   @Test
   void everyLinkLeadsToAFileAndAHeading() throws IOException {
+    assertThat(brokenLinks(pages())).isEmpty();
+  }
+
+  @Test
+  void thePagesOfTheDownloadsNeedNoSourceCode(@TempDir Path shipped) throws IOException {
+    requirePrograms("perl");
+
+    Shell.run(ROOT.resolve("deploy/dist/pages").toString(), shipped.toString());
+
+    assertThat(pages(shipped)).hasSameSizeAs(pages());
+    assertThat(brokenLinks(pages(shipped))).isEmpty();
+    assertThat(shipped.resolve("docs/guides/producers.md"))
+        .content()
+        .contains("](../../deploy/producers/copy_image.py)");
+    assertThat(shipped.resolve("docs/reference/code-map.md"))
+        .content()
+        .contains("alerts.yml (`deploy/prometheus/rules/alerts.yml` in the source code)");
+  }
+
+  private static List<String> brokenLinks(List<Path> pages) throws IOException {
     List<String> broken = new ArrayList<>();
-    for (Path page : pages()) {
+    for (Path page : pages) {
       Matcher link = LINK.matcher(CODE.matcher(Files.readString(page)).replaceAll("code"));
       while (link.find()) {
         Path target =
@@ -39,8 +62,7 @@ class MarkdownTest {
         }
       }
     }
-
-    assertThat(broken).isEmpty();
+    return broken;
   }
 
   /** Generated pages, tables, commands and lines of one link may be longer. */
@@ -73,8 +95,12 @@ class MarkdownTest {
   }
 
   static List<Path> pages() throws IOException {
-    try (Stream<Path> top = Files.list(ROOT);
-        Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
+    return pages(ROOT);
+  }
+
+  private static List<Path> pages(Path root) throws IOException {
+    try (Stream<Path> top = Files.list(root);
+        Stream<Path> docs = Files.walk(root.resolve("docs"))) {
       return Stream.concat(top, docs).filter(file -> file.toString().endsWith(".md")).toList();
     }
   }
