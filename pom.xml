@@ -61,6 +61,7 @@
     <xz.version>1.13</xz.version>
     <commons-io.version>2.22.0</commons-io.version>
     <archunit.version>1.5.1</archunit.version>
+    <!-- Later releases of Checkstyle, google-java-format and Error Prone need JDK 21. -->
     <checkstyle.version>12.3.1</checkstyle.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <assertj.version>3.27.7</assertj.version>
@@ -73,7 +74,7 @@
     <httpcore.version>5.5.1</httpcore.version>
     <jackson.version>2.23.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <log4j.version>2.26.1</log4j.version>
     <logback.version>1.6.10</logback.version>
@@ -181,7 +182,7 @@
       <dependency>
         <groupId>com.microsoft.playwright</groupId>
         <artifactId>playwright</artifactId>
-        <version>1.61.0</version>
+        <version>1.64.0</version>
         <exclusions>
           <exclusion>
             <!-- 200 MB of Node.js for five systems; the installed one does. -->
@@ -193,7 +194,7 @@
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
         <artifactId>playwright</artifactId>
-        <version>4.10.1</version>
+        <version>4.11.3</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -792,7 +793,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- A JVM of unit tests spends a tenth of its start on verifying classes. Integration tests still do that. -->
           <argLine>@{coverage.agent} ${tests.jvm} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
@@ -810,7 +811,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Without C2 nothing uses the processor's AES: ChaCha20 costs TLS less than half. -->
           <argLine>@{coverage.agent} ${tests.jvm} -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256</argLine>
@@ -898,7 +899,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>test-summary</id>
@@ -953,7 +954,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
+            <version>3.8.0</version>
             <dependencies>
               <dependency>
                 <groupId>org.codehaus.mojo</groupId>
@@ -979,7 +980,7 @@
                     <requirePluginVersions/>
                     <dependencyConvergence/>
                     <bannedDependencies>
-                      <message>junit:junit and jqwik: tests are JUnit 5, seeds are enough. Old Netty: request smuggling. Old kafka-clients: records to wrong topics.</message>
+                      <message>junit:junit and jqwik: tests are JUnit Jupiter, seeds are enough. Old Netty: request smuggling. Old kafka-clients: records to wrong topics.</message>
                       <excludes>
                         <exclude>junit:junit</exclude>
                         <exclude>net.jqwik:*</exclude>
