@@ -60,6 +60,7 @@ public final class ClusterRecorder {
     try (KeptCluster cluster = new KeptCluster(RECORDED_AT)) {
       setUp(cluster);
       publish(cluster);
+      useLaterFeatures(cluster);
       cluster.runAs(HOST, "disk create web:2 --region south --output ./vm.qcow2");
       Files.writeString(
           cluster.file("vm.passphrase"),
@@ -113,5 +114,24 @@ public final class ClusterRecorder {
     }
     cluster.runAs(ADMINISTRATOR, "key rotate prod --region south");
     Files.delete(key);
+  }
+
+  /** Creates the kinds of record and file that release 0.1.0 did not have. */
+  private static void useLaterFeatures(KeptCluster cluster) throws IOException {
+    cluster.runAs(ADMINISTRATOR, "region set north --max-send-rate 20Mbit");
+    cluster.runAs(ADMINISTRATOR, "account key-create administrator --kafka ./producer");
+    // The sites remember a disabled key, and prove that after a restore.
+    String stolen =
+        cluster
+            .runAs(ADMINISTRATOR, "account key-create administrator --allow pull")
+            .required("accessKeyId")
+            .asText();
+    cluster.runAs(ADMINISTRATOR, "account key-disable administrator " + stolen);
+
+    cluster.runAs(ADMINISTRATOR, "image import ./web-1.raw --name app --region north");
+    cluster.runAs(ADMINISTRATOR, "image replicate app --to south");
+    cluster.await(HOST, "image show app:1 --region south");
+    cluster.runAs(ADMINISTRATOR, "image replicate app --pilot south");
+    cluster.runAs(ADMINISTRATOR, "image import ./web-2.raw --name app --region north --wait");
   }
 }

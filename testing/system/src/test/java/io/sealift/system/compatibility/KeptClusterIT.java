@@ -4,6 +4,7 @@ import static io.sealift.system.compatibility.KeptCluster.ADMINISTRATOR;
 import static io.sealift.system.compatibility.KeptCluster.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.system.harness.Role;
@@ -44,6 +45,7 @@ class KeptClusterIT {
       cluster.start(Role.headOffice());
       assertHeadOfficeServes(cluster);
       assertNextVersionReachesTheBranch(cluster, 3);
+      assertLaterFeaturesAreKept(release, cluster);
       assertThat(
               cluster
                   .runAs(ADMINISTRATOR, "image verify web:1 --region south")
@@ -86,6 +88,7 @@ class KeptClusterIT {
       assertHeadOfficeServes(cluster);
       // A restore leaves out 1,000 numbers, because a site may have versions that the backup lacks.
       assertNextVersionReachesTheBranch(cluster, 1003);
+      assertLaterFeaturesAreKept(release, cluster);
     }
   }
 
@@ -99,6 +102,25 @@ class KeptClusterIT {
             .isEqualTo(digest);
       }
     }
+  }
+
+  private static void assertLaterFeaturesAreKept(Recording release, KeptCluster cluster) {
+    if (release.toString().equals("0.1.0")) {
+      return;
+    }
+    assertThat(cluster.runAs(ADMINISTRATOR, "region list").findValues("sendLimit"))
+        .singleElement()
+        .satisfies(limit -> assertThat(limit.path("bytesPerSecond").asLong()).isEqualTo(2_500_000));
+    JsonNode accounts = cluster.runAs(ADMINISTRATOR, "account list");
+    assertThat(accounts.findValuesAsText("kafka")).contains("true");
+    assertThat(accounts.findValuesAsText("enabled")).contains("false");
+    // South is the pilot, so the same name means another version there.
+    assertThat(cluster.file("web-1.digest")).hasContent(digestOfApp(cluster, "north"));
+    assertThat(cluster.file("web-2.digest")).hasContent(digestOfApp(cluster, "south"));
+  }
+
+  private static String digestOfApp(KeptCluster cluster, String region) {
+    return cluster.runAs(ADMINISTRATOR, "image show app -r " + region).required("digest").asText();
   }
 
   private static void assertBranchServes(KeptCluster cluster) {
