@@ -33,6 +33,8 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
+          # FirstUpgradeIT builds release 0.1.0 from its commit.
+          fetch-depth: 0
       - uses: ./.github/actions/ci
         with:
           options: ${{ matrix.part }}

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Debian systems for tests, which must not change them. {@code build/debian} builds each one once.
- * A test is skipped where they cannot be built.
+ * Debian systems and packages for tests, which must not change them. {@code build/debian} builds
+ * each one once. A test is skipped where they cannot be built.
  */
 public final class Debian {
   private static final String BUILT = "Debian: ";
@@ -45,6 +45,12 @@ public final class Debian {
   /** A Debian 13 with Incus, a registry and Glance. */
   static String withPlatforms() {
     return build("platforms").toString();
+  }
+
+  /** The package of Sealift 0.1.0, built from its commit. */
+  static Path firstRelease() {
+    requirePrograms("git", "mvn");
+    return build("first-release");
   }
 
   private static Path machines() {

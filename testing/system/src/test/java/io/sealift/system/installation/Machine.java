@@ -22,6 +22,14 @@ record Machine(Lab lab, String name) {
       END
       """;
 
+  /** No timer may fire between two steps of a test, but the doctor would report a stopped one. */
+  static final String POSTPONE_TIMERS =
+      """
+      mkdir /etc/systemd/system/sealift-.timer.d
+      printf '%s\\n' '[Timer]' OnCalendar= OnActiveSec=1d >/etc/systemd/system/sealift-.timer.d/late.conf
+      systemctl daemon-reload
+      """;
+
   /** Waits for a state of machines. Each question starts processes, so it asks seldom. */
   static ConditionFactory await() {
     return Awaitility.await()
@@ -29,6 +37,11 @@ record Machine(Lab lab, String name) {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1));
+  }
+
+  /** The name of the machine's region. */
+  String site() {
+    return name.replace(".example", "");
   }
 
   /** Runs shell commands in root's home directory, and returns their output. Each must succeed. */

@@ -44,14 +44,6 @@ class TutorialIT {
   private static final String ONLY_READS = "sealift (status|image list).*";
   private static final String KEY = "/mnt/recovery.key";
 
-  /** No timer may fire between two steps of a test, but the doctor would report a stopped one. */
-  private static final String POSTPONE_TIMERS =
-      """
-      mkdir /etc/systemd/system/sealift-.timer.d
-      printf '%s\\n' '[Timer]' OnCalendar= OnActiveSec=1d >/etc/systemd/system/sealift-.timer.d/late.conf
-      systemctl daemon-reload
-      """;
-
   private final Map<String, Machine> machines = new TreeMap<>();
   private Optional<Lab> lab = Optional.empty();
 
@@ -109,7 +101,7 @@ class TutorialIT {
                 run(
                     "north.example",
                     List.of("grep 'has released administrator/web:2' /mnt/chat.log")));
-    machines.values().forEach(machine -> machine.run(POSTPONE_TIMERS));
+    machines.values().forEach(machine -> machine.run(Machine.POSTPONE_TIMERS));
   }
 
   /** Runs the timer's service, so that the test need not wait five minutes. */

@@ -1,0 +1,253 @@
+package io.sealift.system.installation;
+
+import static io.sealift.system.installation.Machine.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.system.process.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The real release 0.1.0 sets up a head office and two branches behind NAT. apt then brings this
+ * build to the head office and to {@code south}, while {@code shop} stays behind. {@link UpgradeIT}
+ * tests apt's repository, with a stand-in for a later release.
+ */
+class FirstUpgradeIT {
+  private static final String FIRST = "0.1.0";
+  private static final String CURRENT = ProgramRelease.CURRENT.version().text();
+  private static final String TRUST = "--trust /etc/publisher.pub";
+  private static final String FOLLOW =
+      """
+      install -m 644 /mnt/publisher.pub /etc
+      install /mnt/qm /usr/bin; ln -s qm /usr/bin/pvesh; qm imitate cluster
+      sealift image follow web --into proxmox:local-lvm %s
+      """
+          .formatted(TRUST);
+
+  @Test
+  void anOldBranchGoesOnWorkingWithTheUpgradedHeadOffice(@TempDir Path directory)
+      throws IOException {
+    Path oldPackage = Debian.firstRelease();
+    try (Lab lab = new Lab(directory)) {
+      Shell.run("cp", oldPackage.toString(), lab.shared() + "/old.deb");
+      Shell.run("cp", "src/test/resources/platforms/qm", lab.shared().toString());
+      Sites sites =
+          new Sites(
+              lab.boot("north.example", Debian.withQemu()),
+              lab.bootBehindNat("south.example", Debian.withQemu()),
+              lab.bootBehindNat("shop.example", Debian.withQemu()));
+
+      sites.setUpWithTheFirstRelease();
+      sites.upgradeDuringACopy();
+      sites.releaseAPatch();
+      sites.rollBack();
+      sites.useEachBranchAsThePilot();
+      sites.moveSouthToTheOnePort();
+      sites.nameWhatTheShopCannotDo();
+      sites.checkTheBackups();
+      sites.openTheEncryptedDisks();
+      sites.takeSouthBack();
+      sites.openTheEncryptedDisks();
+    }
+  }
+
+  /** The steps of the test, in their order. Each branch is also its own hypervisor. */
+  private record Sites(Machine office, Machine south, Machine shop) {
+    List<Machine> branches() {
+      return List.of(south, shop);
+    }
+
+    void setUpWithTheFirstRelease() {
+      for (Machine machine : List.of(office, south, shop)) {
+        machine.run(Machine.QUICK_START, Machine.POSTPONE_TIMERS, "apt install /mnt/old.deb");
+        assertThat(machine.run("sealift --version")).contains(FIRST);
+      }
+      office.run(
+          "sealift server init --host north.example --region north >recovery.key",
+          "ssh-keygen -q -t ed25519 -N '' -f publisher; cp publisher.pub /mnt",
+          "head -c 16M /dev/urandom >/mnt/web-1.raw",
+          "sealift image import /mnt/web-1.raw --name web --sign publisher",
+          "sealift image replicate web --to all --keep 10 --trust publisher.pub");
+      for (Machine branch : branches()) {
+        office.run("sealift region add %s >/mnt/join".formatted(branch.site()));
+        branch.run("$(cat /mnt/join)");
+      }
+      assertThat(publish(2)).contains("web:2 is released");
+      for (Machine branch : branches()) {
+        branch.run(FOLLOW);
+        awaitTemplate(branch, 2);
+        branch.run("sealift disk create web:2 --output vm.qcow2 " + TRUST);
+      }
+    }
+
+    void upgradeDuringACopy() {
+      office.run(
+          "sealift region set south,shop --max-rate 64KiB",
+          "head -c 64M /dev/urandom >/mnt/slow.raw; sealift image import /mnt/slow.raw",
+          "sealift image copy slow --to south,shop --json | grep -om1 'j-[a-z0-9]*' >job");
+      awaitTheJob("\"bytesDone\" *: *[1-9]");
+
+      for (Machine machine : List.of(office, south)) {
+        assertThat(machine.run("apt install /mnt/sealift_*.deb </dev/null"))
+            .doesNotContain("not ready");
+        assertThat(machine.run("sealift --version")).contains(CURRENT);
+        awaitTheJob("RUNNING");
+      }
+
+      office.run("sealift region set south,shop --max-rate none");
+      await().untilAsserted(() -> assertThat(job()).doesNotContain("RUNNING"));
+      assertThat(job()).contains("SUCCEEDED").doesNotContain("FAILED");
+      for (Machine branch : branches()) {
+        await().untilAsserted(() -> branch.run("sealift image export slow --output slow.raw"));
+        branch.run("cmp slow.raw /mnt/slow.raw");
+      }
+      assertThat(office.run("sealift region list"))
+          .containsPattern("(?m)^shop .* " + FIRST)
+          .containsPattern("(?m)^south .* " + CURRENT);
+    }
+
+    void releaseAPatch() {
+      assertThat(publish(3))
+          .containsPattern("shop: .* 9\\d % saved")
+          .containsPattern("south: .* 9\\d % saved")
+          .contains("web:3 is released");
+      branches().forEach(branch -> awaitTemplate(branch, 3));
+    }
+
+    void rollBack() {
+      assertThat(office.run("sealift image rollback web:3")).contains("latest is web:2");
+      branches().forEach(branch -> awaitTemplate(branch, 2));
+    }
+
+    void useEachBranchAsThePilot() {
+      office.run("sealift image replicate web --pilot shop");
+      publish(4);
+      awaitTemplate(shop, 4);
+      awaitTemplate(south, 2);
+      office.run("sealift image release web:4");
+      awaitTemplate(south, 4);
+
+      // The old branch has the bytes of this version, but must not use them.
+      office.run("sealift image replicate web --pilot south");
+      publish(5);
+      awaitTemplate(south, 5);
+      await().untilAsserted(() -> shop.run("sealift image export web:5 --output web-5.raw"));
+      awaitTemplate(shop, 4);
+
+      // The old branch gets the version as a pilot, and loses it again.
+      office.run("sealift image replicate web --pilot south,shop");
+      awaitTemplate(shop, 5);
+      office.run("sealift image rollback web:5");
+      branches().forEach(branch -> awaitTemplate(branch, 4));
+    }
+
+    void moveSouthToTheOnePort() {
+      south.run("sealift join https://north.example:8080");
+
+      sendFrom(south);
+
+      await().untilAsserted(() -> office.run("sealift image export south -r north -o south.raw"));
+      office.run("cmp south.raw /mnt/south.raw");
+    }
+
+    void nameWhatTheShopCannotDo() {
+      office.run("sealift region set shop --max-send-rate 20Mbit");
+      awaitStatus("These agents are too old, so they send at full speed: shop-");
+
+      sendFrom(shop);
+      awaitStatus("upgrade Sealift at shop, and repeat 'sealift join URL' there");
+    }
+
+    void checkTheBackups() {
+      office.run("touch /mnt/before-backup", "sealift backup create");
+
+      assertThat(office.run("sealift backup check --recovery-key recovery.key"))
+          .containsPattern("(?m)^shop .* opens")
+          .contains("It opens all of them");
+      for (Machine branch : branches()) {
+        await()
+            .untilAsserted(
+                () ->
+                    branch.run(
+                        "find /var/lib/sealift/keys/backups -name '*.backup' -newer"
+                            + " /mnt/before-backup | grep ."));
+      }
+    }
+
+    void openTheEncryptedDisks() {
+      for (Machine branch : branches()) {
+        branch.run(
+            "sealift disk key vm.qcow2 >secret",
+            "qemu-img compare --object secret,id=key,file=secret --image-opts"
+                + " driver=qcow2,file.filename=vm.qcow2,encrypt.key-secret=key"
+                + " driver=raw,file.filename=/mnt/web-2.raw");
+      }
+    }
+
+    /** Changes the settings as docs/reference/mixed-releases.md says. */
+    void takeSouthBack() {
+      south.run(
+          "sed -i -E -e '/^agent.(head-office|proxy) *=/d' -e"
+              + " 's/^(kafka.bootstrap-servers) *=.*/\\1 = north.example:9092/'"
+              + " /etc/sealift/region-agent.properties",
+          "apt install --allow-downgrades /mnt/old.deb </dev/null");
+
+      office.run("sealift image replicate web --pilot none --no-manual");
+      assertThat(publish(6)).contains("web:6 is released");
+      branches().forEach(branch -> awaitTemplate(branch, 6));
+      assertThat(office.run("sealift region list")).containsPattern("(?m)^south .* " + FIRST);
+    }
+
+    /** Changes a few pages of the version before, and returns the output of the signed import. */
+    private String publish(int version) {
+      String disk = "/mnt/web-%d.raw".formatted(version);
+      return office.run(
+          "cp /mnt/web-%d.raw %s".formatted(version - 1, disk),
+          "dd if=/dev/urandom of=%s bs=64K seek=%d count=1 conv=notrunc".formatted(disk, version),
+          "sealift image import %s --name web --sign publisher --wait --timeout 4m"
+              .formatted(disk));
+    }
+
+    /** Runs the timer's service until the template with the image's bare name is this version. */
+    private static void awaitTemplate(Machine branch, int version) {
+      await()
+          .untilAsserted(
+              () ->
+                  branch.run(
+                      "systemctl start sealift-follow@web-proxmox",
+                      "id=$(qm list | awk '$2 == \"web\" {print $1}')",
+                      "qemu-img compare /var/lib/imitated-pve/*/base-$id-disk-0 /mnt/web-%d.raw"
+                          .formatted(version)));
+    }
+
+    /** Imports an image with the branch's name there, and starts its copy to the head office. */
+    private void sendFrom(Machine branch) {
+      office.run("sealift account key-create administrator --allow push >/mnt/push.login");
+      branch.run(
+          "export SEALIFT_LOGIN=$(cat /mnt/push.login)",
+          "head -c 2M /dev/urandom >/mnt/%s.raw".formatted(branch.site()),
+          "sealift image import /mnt/%1$s.raw --region %1$s".formatted(branch.site()));
+      office.run("sealift image copy %1$s --region %1$s --to north".formatted(branch.site()));
+    }
+
+    private void awaitStatus(String text) {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(office.run("sealift status --all || true").replaceAll("\\s+", " "))
+                      .contains(text));
+    }
+
+    private void awaitTheJob(String pattern) {
+      await().untilAsserted(() -> assertThat(job()).containsPattern(pattern));
+    }
+
+    private String job() {
+      return office.run("sealift job show $(cat job) --json");
+    }
+  }
+}
