@@ -9,6 +9,7 @@ import io.sealift.coordinator.progress.SiteContacts;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Webhook;
@@ -95,7 +96,8 @@ final class ClusterChecks {
         + (error.isNegative() ? " behind" : " ahead of");
   }
 
-  static void headOfficeLink(SiteContacts contacts, List<ProblemFinding> found) {
+  static void headOfficeLink(
+      ClusterState state, SiteContacts contacts, List<ProblemFinding> found) {
     contacts
         .cutOffSince()
         .ifPresent(
@@ -105,12 +107,19 @@ final class ClusterChecks {
                             ProblemCode.HEAD_OFFICE_CUT_OFF,
                             CLUSTER,
                             "The head office is cut off from its sites")
-                        .detail(
-                            "They fell silent together, so check the head office's link, and its"
-                                + " firewall. Hosts still read at their sites.")
+                        .detail(whySilent(state) + " Hosts still read at their sites.")
                         .since(since)
                         .causedBy(ProblemFinding::cutsOffAll)
                         .shownTo(caller -> true)));
+  }
+
+  private static String whySilent(ClusterState state) {
+    boolean areSuspended =
+        state.regions().stream()
+            .anyMatch(region -> SuspendedRight.SuspendedRegion.isSet(state, region));
+    return areSuspended
+        ? "They get access again when an administrator confirms the restore."
+        : "They fell silent together, so check the head office's link, and its firewall.";
   }
 
   static void restore(ClusterState state, List<ProblemFinding> found) {

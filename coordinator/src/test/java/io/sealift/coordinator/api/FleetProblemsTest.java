@@ -18,6 +18,7 @@ import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.model.AgentId;
 import io.sealift.model.ClusterId;
 import io.sealift.model.ImageId;
@@ -209,6 +210,22 @@ final class FleetProblemsTest extends ProblemsFixture {
 
     assertThat(restored.cutOffSince()).contains(NOW);
     assertThat(restored.of(SHOP, later)).isEqualTo(SiteContact.UNKNOWN);
+  }
+
+  @Test
+  void sitesThatARestoreHasSuspendedDoNotBlameTheFirewall() throws Exception {
+    silent.addAll(sites);
+    during(120);
+    assertThat(problem(ALICE_KEY, ProblemCode.HEAD_OFFICE_CUT_OFF).path("detail").asText())
+        .contains("firewall");
+
+    api.cluster.put(new Restore(NOW, List.of(EAST), false, 0, empty()));
+    sites.forEach(site -> api.cluster.put(new SuspendedRight.SuspendedRegion(site)));
+    during(5);
+
+    assertThat(problem(ALICE_KEY, ProblemCode.HEAD_OFFICE_CUT_OFF).path("detail").asText())
+        .contains("confirms the restore")
+        .doesNotContain("firewall");
   }
 
   @Test
