@@ -237,6 +237,15 @@ class CachedChecksTest {
   }
 
   @Test
+  void aPlantedHardLinkIsNotWrittenThrough() throws Exception {
+    Path victim = Files.writeString(south.directory.resolve("victim"), "a key ring");
+    Files.createLink(path(THIRD), victim);
+
+    assertThat(copyThird()).isEqualTo(bytes);
+    assertThat(victim).hasContent("a key ring");
+  }
+
+  @Test
   void theChecksAreDeletedWithTheirSnapshot() throws Exception {
     assertThat(south.spareFiles("")).containsExactly(path(SECOND));
 

@@ -9,6 +9,7 @@ import io.sealift.blocks.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ public record SealedCacheFile(Path path, DataKey key) implements AutoCloseable {
     ByteBuffer sealed =
         ByteBuffer.wrap(SealedMessage.seal(key, subject(position), Salts.generate(), record));
     try (FileChannel file = open(StandardOpenOption.CREATE)) {
+      requireOneName();
       while (sealed.hasRemaining()) {
         file.write(sealed, position + sealed.position());
       }
@@ -68,6 +70,13 @@ public record SealedCacheFile(Path path, DataKey key) implements AutoCloseable {
   private FileChannel open(OpenOption option) throws IOException {
     return FileChannel.open(
         path, option, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  // NOFOLLOW_LINKS does not stop a hard link, which may be a second name of the key ring.
+  private void requireOneName() throws IOException {
+    if ((int) Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS) > 1) {
+      throw new IOException("it is a hard link");
+    }
   }
 
   private String subject(long position) {
