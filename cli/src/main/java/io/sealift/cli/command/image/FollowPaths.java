@@ -2,19 +2,33 @@ package io.sealift.cli.command.image;
 
 import io.sealift.client.SavedContexts;
 import io.sealift.client.follow.ImageFollowConfig;
+import io.sealift.client.report.CommandFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Where {@code image follow} keeps its files between two passes. */
-record FollowPaths(Map<String, String> environment) {
+/**
+ * Where {@code image follow} keeps its files between two passes.
+ *
+ * @param userHome Java's {@code user.home}, which is "?" for a uid without a user entry
+ */
+record FollowPaths(Map<String, String> environment, String userHome) {
   /**
-   * Returns the directory for downloads and results. Without any home, it is below the working
-   * directory.
+   * Returns the directory for downloads and results.
+   *
+   * @throws CommandFailure with {@code USAGE} without any home, because a pass in another working
+   *     directory would not find the rollback guard's state
    */
-  Path work(ImageFollowConfig entry) {
-    String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+  Path work(ImageFollowConfig entry) throws CommandFailure {
+    String home = environment.getOrDefault("HOME", "");
     String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
+    if (cache.isBlank() && home.isBlank()) {
+      if (!Path.of(userHome).isAbsolute()) {
+        throw CommandFailure.usage(
+            "this user has no home for the cache; set HOME or XDG_CACHE_HOME to a directory");
+      }
+      home = userHome;
+    }
     return Path.of(cache.isBlank() ? home + "/.cache" : cache, "sealift", "follow", entry.id())
         .toAbsolutePath();
   }
@@ -23,7 +37,7 @@ record FollowPaths(Map<String, String> environment) {
    * Returns the rollback guard's state file, preferably outside the deletable cache. Release 0.1.0
    * put it into the cache if HOME was not set, and such a file stays in use.
    */
-  Path decisions(ImageFollowConfig entry) {
+  Path decisions(ImageFollowConfig entry) throws CommandFailure {
     String name = entry.id() + ".json";
     Path cached = work(entry).resolve(name);
     return SavedContexts.directory(environment)

@@ -383,6 +383,6 @@ public final class ImageFollowCommand extends ClientCommand {
   }
 
   private FollowPaths paths() {
-    return new FollowPaths(environment());
+    return new FollowPaths(environment(), System.getProperty("user.home"));
   }
 }
