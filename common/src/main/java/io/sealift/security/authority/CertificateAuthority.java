@@ -58,6 +58,15 @@ public record CertificateAuthority(TlsCertificate self) {
         List.of(sign(commonName, hosts, keys.getPublic(), now, valid)), keys.getPrivate());
   }
 
+  /** Creates a key pair, and signs a certificate for it that no TLS server can use. */
+  public TlsCertificate issueForClient(String commonName, Instant now, Duration valid) {
+    KeyPair keys = CertificateBuilder.newKeyPair();
+    X509Certificate signed =
+        leaf(commonName, KeyPurposeId.id_kp_clientAuth)
+            .signedBy(self, keys.getPublic(), now, valid);
+    return new TlsCertificate(List.of(signed), keys.getPrivate());
+  }
+
   /** Creates a key, and a certificate that no authority has signed. */
   public static TlsCertificate selfSigned(String commonName, Instant now, Duration valid) {
     return new CertificateBuilder(commonName).selfSigned(now, valid);
@@ -92,21 +101,20 @@ public record CertificateAuthority(TlsCertificate self) {
   public X509Certificate sign(
       String commonName, Collection<String> hosts, PublicKey holder, Instant now, Duration valid) {
     CertificateBuilder template =
-        new CertificateBuilder(commonName)
-            .critical(Extension.basicConstraints, new BasicConstraints(false))
-            .critical(Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature))
-            .with(
-                Extension.extendedKeyUsage,
-                new ExtendedKeyUsage(
-                    new KeyPurposeId[] {
-                      KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                    }));
+        leaf(commonName, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
     GeneralName[] names =
         hosts.stream().map(CertificateAuthority::name).toArray(GeneralName[]::new);
     if (names.length > 0) {
       template.with(Extension.subjectAlternativeName, new GeneralNames(names));
     }
     return template.signedBy(self, holder, now, valid);
+  }
+
+  private static CertificateBuilder leaf(String commonName, KeyPurposeId... purposes) {
+    return new CertificateBuilder(commonName)
+        .critical(Extension.basicConstraints, new BasicConstraints(false))
+        .critical(Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature))
+        .with(Extension.extendedKeyUsage, new ExtendedKeyUsage(purposes));
   }
 
   /** Reads a key in X.509 encoding and base64. Empty unless it is a P-256 key. */

@@ -124,7 +124,7 @@ public final class ClusterCertificates implements AutoCloseable {
       TlsCertificate issued =
           directory
               .authority()
-              .issue(Principals.producer(accessKeyId), List.of(), now, PRODUCER_LIFETIME);
+              .issueForClient(Principals.producer(accessKeyId), now, PRODUCER_LIFETIME);
       return new KafkaCredentials(
           kafka,
           List.of(Topics.jobEvents(account), Topics.UNAUTHENTICATED),

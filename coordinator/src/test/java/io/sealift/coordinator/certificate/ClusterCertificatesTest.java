@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.TestRegions;
+import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.CertificateJson;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterCertificatesTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final Duration YEAR = Duration.ofDays(365);
+  private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
   private final ClusterStateReplica view = TestRegions.view(SOUTH);
   private final CertificateAuthoritySettings own;
@@ -96,6 +98,13 @@ class ClusterCertificatesTest {
       view.apply(region.key(), region);
       assertThat(renewals(right)).isEmpty();
     }
+  }
+
+  @Test
+  void aProducersCertificateIsValidOnlyForAClient() throws Exception {
+    String pem = certificates.forProducer(new AccountId("alice"), "AK1").certificate();
+
+    assertThat(Pem.certificates("", pem).get(0).getExtendedKeyUsage()).containsExactly(CLIENT_AUTH);
   }
 
   @Test
