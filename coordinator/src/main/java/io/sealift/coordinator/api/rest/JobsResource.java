@@ -202,6 +202,7 @@ public record JobsResource(
 
   private RefusedException noJob(RestCall call, CopyJobId id) {
     String omission = jobs.archive().omission(call.account()).map(text -> "; " + text).orElse("");
-    return RefusedException.notFound(ID, "there is no " + id + omission);
+    return RefusedException.notFound(ID, "there is no job " + id + omission)
+        .remedy("to see recent jobs", "job list");
   }
 }
