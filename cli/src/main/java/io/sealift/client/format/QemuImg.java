@@ -25,8 +25,8 @@ import java.util.function.Consumer;
  */
 public final class QemuImg {
   private static final String PROGRAM = "qemu-img";
-  private static final String NOT_INSTALLED =
-      "qemu-img is not installed; install the package qemu-utils (Debian, Ubuntu) or qemu-img";
+  private static final String INSTALL =
+      "install the package qemu-utils (Debian, Ubuntu) or qemu-img";
 
   private static final long MEMORY_BYTES = 4L << 30;
 
@@ -90,7 +90,8 @@ public final class QemuImg {
   }
 
   static Path program() throws IOException {
-    return Sandbox.find(PROGRAM).orElseThrow(() -> new IOException(NOT_INSTALLED));
+    return Sandbox.find(PROGRAM)
+        .orElseThrow(() -> new IOException(Sandbox.whyUnusable(PROGRAM, INSTALL).orElse(INSTALL)));
   }
 
   private Sandbox confine(Path program, Path input) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.sealift.client.format;
 
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.Subprocesses;
+import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -109,8 +110,9 @@ final class Sandbox implements AutoCloseable {
 
   /** Why a program cannot run in the sandbox on this machine, as a line for users. */
   static Optional<String> sandboxProblem(Path program) throws InterruptedException {
-    if (find("bwrap").isEmpty()) {
-      return Optional.of("bwrap is not installed; install the package bubblewrap");
+    Optional<String> unusable = whyUnusable("bwrap", "install the package bubblewrap");
+    if (unusable.isPresent()) {
+      return unusable;
     }
     String check = "test -x \"$0\" || { echo \"$0 is not below /usr\"; exit 1; }";
     return failureOf(sandbox(program), "/bin/sh", "-c", check, program.toString())
@@ -178,6 +180,22 @@ final class Sandbox implements AutoCloseable {
 
   private static List<String> join(List<String> first, String... rest) {
     return Stream.concat(first.stream(), Stream.of(rest)).toList();
+  }
+
+  /**
+   * Says why a program cannot be started: it is missing, or root does not trust its file.
+   *
+   * @param advice how to install the program
+   */
+  static Optional<String> whyUnusable(String program, String advice) {
+    try {
+      var unused = Subprocesses.find(program);
+      return Optional.empty();
+    } catch (UntrustedPathException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      return Optional.of("%s is not installed; %s".formatted(program, advice));
+    }
   }
 
   /** Looks for a program in the absolute directories of {@code PATH}. */

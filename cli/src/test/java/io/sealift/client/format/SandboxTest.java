@@ -57,6 +57,21 @@ class SandboxTest {
   }
 
   @Test
+  void aMissingProgramIsToBeInstalled() {
+    assertThat(Sandbox.whyUnusable("no-such-program", "install it"))
+        .contains("no-such-program is not installed; install it");
+  }
+
+  @Test
+  void aProgramThatRootDoesNotTrustIsNotCalledMissing() throws IOException {
+    assumeMachine(Files.getAttribute(directory, "unix:uid").equals(0), "needs root");
+    Path writableByAll = Files.setAttribute(input, "unix:mode", 0777);
+
+    assertThat(Sandbox.whyUnusable(writableByAll.toString(), "install it").orElseThrow())
+        .startsWith("root does not run " + writableByAll);
+  }
+
+  @Test
   void aProgramReadsItsInputAndWritesItsOutput() throws Exception {
     assertThat(run("cat $1 > $2", 100)).isZero();
     assertThat(output).hasContent("input");
