@@ -59,7 +59,7 @@ class PilotCommandsTest extends WithCoordinator {
     assertThat(run("status").out())
         .contains("Problem: web:2 fails at a pilot", "image rollback web:2")
         .doesNotContain("Problem: web is outdated");
-    assertThat(run("image list").out()).contains("no boot");
+    assertThat(run("image list").out()).contains("no boot", "web:1 is on 1 of 1 host");
   }
 
   @Test
