@@ -725,6 +725,7 @@
   </dependencyManagement>
 
   <build>
+    <!-- The newest Surefire, Failsafe, enforcer, exec and build-helper need Maven 3.9, but Debian 12 has 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -793,7 +794,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.6.1</version>
         <configuration>
           <!-- A JVM of unit tests spends a tenth of its start on verifying classes. Integration tests still do that. -->
           <argLine>@{coverage.agent} ${tests.jvm} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
@@ -811,7 +812,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.6.1</version>
         <configuration>
           <!-- Without C2 nothing uses the processor's AES: ChaCha20 costs TLS less than half. -->
           <argLine>@{coverage.agent} ${tests.jvm} -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256</argLine>
@@ -899,7 +900,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.8.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>test-summary</id>
@@ -954,7 +955,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.8.0</version>
+            <version>3.7.0</version>
             <dependencies>
               <dependency>
                 <groupId>org.codehaus.mojo</groupId>
