@@ -101,6 +101,11 @@ record BackupRoundResult(
         .toList();
   }
 
+  /** Whether the next rounds should correct this state by themselves. */
+  static boolean lags(MachineBackupJson machine) {
+    return machine.state().is(BackupState.OUTDATED) || machine.state().is(BackupState.UNSENT);
+  }
+
   private record MachineStatus(
       Optional<RegionId> region, Optional<StoredBackup> last, List<String> keptAt) {
     MachineBackupJson in(BackupState state, String reason) {
@@ -172,10 +177,17 @@ record BackupRoundResult(
   }
 
   long bytesForBranches() {
-    boolean hasDirectory = copy.filter(BackupDirectoryMirror.Result::isElsewhere).isPresent();
-    return own.isEmpty() || hasDirectory || branches().findAny().isEmpty()
+    return own.isEmpty() || hasDirectory() || branches().findAny().isEmpty()
         ? 0
         : own.get(0).backup().size();
+  }
+
+  boolean hasNoOtherPlace() {
+    return !own.isEmpty() && !hasDirectory() && branches().findAny().isEmpty();
+  }
+
+  private boolean hasDirectory() {
+    return copy.filter(BackupDirectoryMirror.Result::isElsewhere).isPresent();
   }
 
   private boolean awaitsDirectory() {

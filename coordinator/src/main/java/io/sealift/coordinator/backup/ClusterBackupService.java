@@ -12,7 +12,6 @@ import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.api.BackupApi;
-import io.sealift.protocol.api.BackupApi.BackupState;
 import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
@@ -285,7 +284,7 @@ public final class ClusterBackupService implements AutoCloseable {
   private void end(BackupRoundResult found, BackupClockReadings time, boolean answersRequest) {
     List<String> lagging =
         found.machines(time).stream()
-            .filter(ClusterBackupService::lags)
+            .filter(BackupRoundResult::lags)
             .map(MachineBackupJson::machine)
             .toList();
     lagging.forEach(machine -> lagsSince.putIfAbsent(machine, time.steady()));
@@ -294,10 +293,6 @@ public final class ClusterBackupService implements AutoCloseable {
     if (answersRequest) {
       finished = begun;
     }
-  }
-
-  private static boolean lags(MachineBackupJson machine) {
-    return machine.state().is(BackupState.OUTDATED) || machine.state().is(BackupState.UNSENT);
   }
 
   private BackupClockReadings time() {
@@ -327,7 +322,7 @@ public final class ClusterBackupService implements AutoCloseable {
   }
 
   private boolean isPending(MachineBackupJson machine, BackupClockReadings time) {
-    return lags(machine)
+    return BackupRoundResult.lags(machine)
         && lagsSince
             .getOrDefault(machine.machine(), Instant.MIN)
             .plus(PATIENCE)
@@ -337,6 +332,11 @@ public final class ClusterBackupService implements AutoCloseable {
   /** Whether the region's agent runs on this coordinator's machine, as of its last report. */
   public boolean isLocal(RegionId region) {
     return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
+  }
+
+  /** Whether backups exist, but neither a branch nor a directory can take them off this machine. */
+  public boolean hasNoOtherPlace() {
+    return facts.hasNoOtherPlace();
   }
 
   /** Whether the head office's newest backup only needs to be sent to a remote site. */

@@ -21,16 +21,23 @@ final class BackupChecks {
    *
    * @param branches the remote sites that could receive the head office's backup; their outages can
    *     explain why it is unsent
+   * @param hasNoOtherPlace whether no backup can leave the head office's machine; this stays a
+   *     problem while the next backup is pending
    */
   static void check(
-      BackupApi.BackupsJson backups, List<RegionId> branches, List<ProblemFinding> found) {
+      BackupApi.BackupsJson backups,
+      List<RegionId> branches,
+      boolean hasNoOtherPlace,
+      List<ProblemFinding> found) {
     for (MachineBackupJson machine : backups.machines()) {
 
       Optional<ProblemFinding> finding =
           ofMachine(machine)
               .or(
                   () ->
-                      machine.region().isEmpty() ? ofCluster(machine, branches) : Optional.empty());
+                      machine.region().isEmpty()
+                          ? ofCluster(machine, branches, hasNoOtherPlace)
+                          : Optional.empty());
       finding.map(one -> machine.region().map(one::in).orElse(one)).ifPresent(found::add);
     }
     if (backups.recoveryKey().isPresent() && backups.checkedAt().isEmpty()) {
@@ -98,7 +105,7 @@ final class BackupChecks {
    * cause, so they get no problems of their own.
    */
   private static Optional<ProblemFinding> ofCluster(
-      MachineBackupJson headOffice, List<RegionId> branches) {
+      MachineBackupJson headOffice, List<RegionId> branches, boolean hasNoOtherPlace) {
     if (headOffice.state().is(BackupState.UNSENT)) {
       ProblemFinding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
 
@@ -109,7 +116,7 @@ final class BackupChecks {
                       branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
       return Optional.of(unsent);
     }
-    if (headOffice.state().is(BackupState.LOCAL)) {
+    if (hasNoOtherPlace) {
       return Optional.of(
           new ProblemFinding(
                   ProblemCode.BACKUP_LOCAL, CLUSTER, "The backups are only on this machine")

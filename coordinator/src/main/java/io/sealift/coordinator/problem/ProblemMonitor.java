@@ -139,7 +139,7 @@ public final class ProblemMonitor implements AutoCloseable {
         own.backups().isReadyForBranches()
             ? view.regions().stream().filter(region -> !own.backups().isLocal(region)).toList()
             : List.of();
-    BackupChecks.check(own.backups().status(), branches, found);
+    BackupChecks.check(own.backups().status(), branches, own.backups().hasNoOtherPlace(), found);
     ClusterChecks.certificates(own.certificates(), now, found);
     own.health().check(now, found);
     return found;

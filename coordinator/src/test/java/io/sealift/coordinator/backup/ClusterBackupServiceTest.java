@@ -122,7 +122,7 @@ class ClusterBackupServiceTest {
   }
 
   private List<String> problems() {
-    return BackupProblems.urgent(backups.status());
+    return BackupProblems.urgent(backups);
   }
 
   private void assertAll(BackupState state) {
@@ -381,6 +381,20 @@ class ClusterBackupServiceTest {
     rounds(3);
 
     assertAll(BackupState.LOCAL);
+  }
+
+  @Test
+  void aSingleMachineKeepsItsWarningWhileABackupIsPending() throws Exception {
+    branch.bootId = BootId.OWN;
+    rounds(3);
+
+    decide();
+    rounds(1);
+
+    assertThat(headOffice().state().is(BackupState.PENDING)).isTrue();
+    assertThat(BackupProblems.all(backups))
+        .map(problem -> problem.code().toString())
+        .contains("BACKUP_LOCAL");
   }
 
   @Test

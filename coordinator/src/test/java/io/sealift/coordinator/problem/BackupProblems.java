@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.state.cluster.ImageVersions;
-import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,13 +14,19 @@ public final class BackupProblems {
   private BackupProblems() {}
 
   /** Returns the problems that need a person, as the notifier gets them. */
-  public static List<String> urgent(BackupApi.BackupsJson backups) {
-    List<ProblemFinding> found = new ArrayList<>();
-    BackupChecks.check(backups, List.of(), found);
-    return found.stream()
-        .map(finding -> finding.since(Instant.EPOCH).seenBy(CallerIdentity.NOBODY, List.of()))
+  public static List<String> urgent(ClusterBackupService backups) {
+    return all(backups).stream()
         .filter(Problem::needsPerson)
         .map(problem -> problem.code() + " " + problem.subject())
+        .toList();
+  }
+
+  /** Returns the warnings, too. */
+  public static List<Problem> all(ClusterBackupService backups) {
+    List<ProblemFinding> found = new ArrayList<>();
+    BackupChecks.check(backups.status(), List.of(), backups.hasNoOtherPlace(), found);
+    return found.stream()
+        .map(finding -> finding.since(Instant.EPOCH).seenBy(CallerIdentity.NOBODY, List.of()))
         .toList();
   }
 
