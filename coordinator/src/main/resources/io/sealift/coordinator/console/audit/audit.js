@@ -40,5 +40,5 @@ const columns = () => [
   { id: 'time', label: t('audit.time'), cell: ({ time: at, recordedBy }) => html`<span title=${recordedBy}><${When} at=${at} /></span>` },
   { id: 'regions', label: t('region'), cell: ({ what }) => (what.regions || []).join(', ') },
   { id: 'resources', label: t('audit.resources'), cell: ({ what, keys = [] }) => html`${what.jobId && html`<${Id} id=${what.jobId} href=${address('jobs', what.jobId)} />`}
-    ${[...(what.resources || []), ...keys.map((key) => key.keyId)].map((id) => (id.length > SHORT ? html`<${Id} key=${id} id=${id} />` : html`<code key=${id} class="soft">${id}</code> `))}` },
+    ${[...(what.resources || []), ...keys.map((key) => key.keyId)].map((id) => (id.length > SHORT ? html`<${Id} key=${id} id=${id} />` : html`<code key=${id} class="soft">${id}</code>`)).flatMap((part) => [part, ' '])}` },
 ];

@@ -3,6 +3,7 @@ import { html, useState } from '../html.js';
 import { api } from '../api.js';
 import { readable } from '../format.js';
 import { t } from '../texts.js';
+import { scopeText } from '../accounts/scope.js';
 import { Alert, State } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { usePolled } from '../parts/polled.js';
@@ -53,8 +54,9 @@ async function admitSites(admitted, except) {
 
 function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], onClose, onDone }) {
   const mark = (id) => doubtful.includes(id) && html`<em class="soft">${t('restore.doubtful')}</em>`;
-  const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
-  const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', { region: t('region.all'), ...about }) }));
+  const keys = accessKeys.map(({ accessKeyId, accountId, description, scope }) => ({ id: accessKeyId,
+    text: [description, accountId, scopeText(scope)].filter(Boolean).join(' · '), hint: html`<code>${accessKeyId}</code>` }));
+  const shared = shares.map(({ share, ...about }) => ({ id: share, text: t(about.region ? 'restore.share' : 'restore.share.all', about) }));
   const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
   const confirm = async (form) => {
     const except = [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id));
@@ -62,7 +64,8 @@ function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], 
     onDone(await api.post('/v1/restore/confirm', { except }));
   };
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
-    ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text} ${mark(id)}</label>`)}</fieldset>`;
+    ${rights.map(({ id, text, hint }) => html`<label key=${id} class="tick"><input type="checkbox" name=${id} defaultChecked />
+      <span>${text} ${mark(id)}${hint && html`<span class="hint">${hint}</span>`}</span></label>`)}</fieldset>`;
   return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>
     ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')} ${doubtful.length > 0 && t('restore.doubtful.hint')}</p>`}
     ${recovered.length > 0 && html`<p>${t('restore.recovered', { names: recovered.map(({ name }) => name).join(', ') })}</p>`}

@@ -23,9 +23,12 @@ export function Sites({ regions }) {
 
 const referenceOf = ({ title, version }) => (version ? `${title}:${version}` : title);
 
-function ImageState({ copy, next, isReleased }) {
+/** A long name is cut off before its version. */
+const ImageLink = (image) => html`<a class="cut-first" title=${referenceOf(image)} href=${image.href}><span class="cut">${image.title}</span><span>${image.version && `:${image.version}`}</span></a>`;
+
+function ImageState({ copy, next, isReleased, isPilot }) {
   if (copy && copy.state !== 'AVAILABLE') return html`<${CopyState} copy=${copy} />`;
-  if (!next) return html`<${State} state="AVAILABLE" text=${!isReleased && t('overview.unreleased')} />`;
+  if (!next) return html`<${State} state="AVAILABLE" text=${!isReleased && t(isPilot ? 'overview.pilot' : 'overview.unreleased')} />`;
   return html`<span class="row"><span class="soft">${t('overview.next', next)}</span> <${CopyState} copy=${next.copy} /></span>`;
 }
 
@@ -37,7 +40,7 @@ function Site(site) {
   const { region, images, hosts, problems, storeTotalBytes } = site;
   return html`<div class="tile" data-id=${region} data-tone=${toneOfAll(problems)}>
     <div class="row"><h3><a href=${address('regions', region)}>${region}</a></h3> <${ProblemMark} ...${site} /><span class="space"></span><${Online} ...${site} /></div>
-    <${Lines} title=${t('versions')} all=${images} line=${(image) => html`<a class="cut" title=${referenceOf(image)} href=${image.href}>${referenceOf(image)}</a> <${ImageState} ...${image} />`} />
+    <${Lines} title=${t('versions')} all=${images} line=${(image) => html`<${ImageLink} ...${image} /> <${ImageState} ...${image} />`} />
     <${Lines} title=${t('hosts')} all=${machinesOf(hosts)} line=${(host) => html`<span class="cut" title=${host.host}>${host.host}</span> <${HostState} ...${host} />`} />
     ${storeTotalBytes > 0 && html`<div class="tile-foot"><${Space} ...${site} /></div>`}</div>`;
 }

@@ -37,7 +37,8 @@ const isSettled = ({ copy, next }) => !next && copy.state === 'AVAILABLE';
 /** For each name, the newest `version` and `copy` that the region has, and the `next` one that it still lacks. */
 const imagesIn = (names, region) => names.flatMap(({ title, href, rule, versions }) => {
   const here = versions.filter(({ state }) => !PASSED.includes(state))
-    .flatMap(({ version, state, regions }) => regions.filter((copy) => copy.region === region).map((copy) => ({ version, copy, isReleased: state === 'RELEASED' })));
+    .flatMap(({ version, state, regions, approval }) => regions.filter((copy) => copy.region === region)
+      .map((copy) => ({ version, copy, isReleased: state === 'RELEASED', isPilot: Boolean(approval?.pilots.includes(region)) })));
   const newest = here.find(({ copy }) => !UNFINISHED.includes(copy.state));
   return here.length === 0 ? [] : [{ title, href, isRuled: Boolean(rule), ...newest, next: here[0] !== newest && here[0] }];
 }).sort((one, other) => isSettled(one) - isSettled(other) || other.isRuled - one.isRuled);

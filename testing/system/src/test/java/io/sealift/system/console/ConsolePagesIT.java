@@ -392,6 +392,7 @@ class ConsolePagesIT {
     user.examine("restore");
     user.button("Review").click();
     assertThat(user.page().locator("dialog")).containsText("Will be deleted: 9, 10");
+    assertThat(user.page().getByLabel("pve1 · ci · Pull · web")).isChecked();
     user.page().getByLabel("for contractor").uncheck();
     user.examine("restore-confirm");
     user.confirm();

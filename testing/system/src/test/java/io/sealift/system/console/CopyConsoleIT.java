@@ -401,6 +401,12 @@ class CopyConsoleIT {
     assertThat(user.row("till:2")).containsText("At the pilots", user.inTime());
     assertThat(user.page().locator("main")).containsText("no host of this account follows");
     user.examine("pilot");
+    user.page().evaluate("location.hash = '#/overview'");
+    assertThat(
+            user.page()
+                .locator(".tile[data-id=south] li", new Page.LocatorOptions().setHasText("till:2")))
+        .containsText("In use as a pilot");
+    user.page().goBack();
 
     user.button("Roll back").click();
     assertThat(dialog).containsText("The pilots go back to till:1.");
