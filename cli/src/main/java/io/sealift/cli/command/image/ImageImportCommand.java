@@ -384,6 +384,9 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       return new VersionReleaseWatcher(
               client, name, result.version(), display, this::note, waits(), program())
           .await();
+    } catch (CommandFailure e) {
+      notResumable(); // It names its own remedy, and a refused version has no copies that go on.
+      throw e;
     }
   }
 }

@@ -13,13 +13,15 @@ final class ApprovalOptions {
   @Option(
       names = "--manual",
       negatable = true,
-      description = "A complete version waits for 'image release', so that you can test it.")
+      description =
+          "A complete version waits for 'image release', so that you can test it. --no-manual ends"
+              + " that.")
   private @Nullable Boolean manual;
 
   @Option(
       names = "--pilot",
       split = ",",
-      paramLabel = "REGION",
+      paramLabel = "REGION|none",
       description =
           "Regions that use a complete version before its release; at first none. Sets --manual.")
   private @Nullable List<String> pilots;
