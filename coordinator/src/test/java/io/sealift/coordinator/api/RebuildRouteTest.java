@@ -116,7 +116,7 @@ final class RebuildRouteTest {
     assertThat(api.get("/v1/operations").json().path("operations")).isEmpty();
     assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/jobs/j-rebuild", "").message())
         .contains("is an operation, not a job");
-    assertThat(api.get("/v1/jobs/j-rebuild").message()).contains("there is no job j-rebuild");
+    assertThat(api.get("/v1/jobs/j-rebuild").message()).endsWith("there is no j-rebuild");
 
     assertThat(
             api.send(ApiFixture.ADMIN_KEY, "POST", "/v1/operations/j-rebuild/cancel", "").status())

@@ -202,7 +202,6 @@ public record JobsResource(
 
   private RefusedException noJob(RestCall call, CopyJobId id) {
     String omission = jobs.archive().omission(call.account()).map(text -> "; " + text).orElse("");
-    return RefusedException.notFound(ID, "there is no job " + id + omission)
-        .remedy("to see recent jobs", "job list");
+    return RefusedException.notFound(ID, "there is no " + id + omission);
   }
 }
