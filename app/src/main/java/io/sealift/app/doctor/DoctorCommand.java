@@ -207,14 +207,16 @@ public final class DoctorCommand extends Subcommand {
                 .orElseGet(() -> SystemCommandRunner.stopped(unit + ".timer")));
         LastFollowResult.read(cache)
             .flatMap(pass -> pass.report().error())
-            .ifPresent(
+            .map(
                 error ->
-                    list.add(
-                        CheckResult.failed(
-                            "ready",
-                            "the last run of %s has failed: %s".formatted(unit, error),
-                            "fix this cause; the timer tries again, and 'image follow' does so at"
-                                + " once")));
+                    CheckResult.failed(
+                        "ready",
+                        "the last run of %s has failed: %s".formatted(unit, error),
+                        "fix this cause; the timer tries again, and 'image follow' does so at"
+                            + " once"))
+            // A run without a usable login, or a killed one, saves no result.
+            .or(() -> SystemCommandRunner.failure(unit + ".service"))
+            .ifPresent(list::add);
         list.start("disk", cache, () -> MachineChecks.disk(cache, 0));
         startLogin(SystemdFollowTimers.variables(saved), Optional.of(saved.entry().region()));
       }

@@ -108,6 +108,14 @@ final class SystemCommandRunner {
             "fix the cause, then run: systemctl restart " + name));
   }
 
+  /** Returns the check of a unit only if it has failed. Suits a service that runs now and then. */
+  static Optional<CheckResult> failure(String name) {
+    return hasSystemd()
+            && output("systemctl", "show", "-P", "ActiveState", name).strip().equals("failed")
+        ? unit(name)
+        : Optional.empty();
+  }
+
   /**
    * Finds the cause of a failure in a unit's log: Sealift's last error, or else systemd's first.
    */

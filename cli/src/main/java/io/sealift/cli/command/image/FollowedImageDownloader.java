@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.TransferModeOption;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.TemplateSpec;
@@ -14,6 +15,7 @@ import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialExportFile;
+import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.ImageJson;
@@ -63,9 +65,12 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
 
   @Override
   public void report(HostReport report) throws IOException, InterruptedException {
-    var unused =
-        sites.atOffice(
-            () -> sites.client().callWithin(REPORT_LIMIT, HostReportApi.REPORT_HOST, report));
+    var unused = sites.atOffice(() -> send(sites.client(), report));
+  }
+
+  /** Gives up soon, because the next run repeats a report that the head office has not got. */
+  static Empty send(ApiClient client, HostReport report) throws IOException, InterruptedException {
+    return client.callWithin(REPORT_LIMIT, HostReportApi.REPORT_HOST, report);
   }
 
   long receivedBytes() {

@@ -4,12 +4,10 @@ import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.image.ImageFollowUpdater.Host;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.follow.ImageFollowConfig;
-import io.sealift.client.follow.LastFollowResult;
 import io.sealift.client.follow.RollbackGuard;
 import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.follow.SystemdFollowTimers.Saved;
@@ -17,7 +15,6 @@ import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.TemplateReconciler;
 import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
@@ -28,7 +25,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +78,8 @@ public final class ImageFollowCommand extends ClientCommand {
       description = "With --stop: only forget the reports of this host.")
   private @Nullable String host;
 
+  private boolean hasPassBegun;
+
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
     if ((host != null && !stop) || (stop && once)) {
@@ -100,7 +98,7 @@ public final class ImageFollowCommand extends ClientCommand {
     if (!image.isEmpty()) {
       super.run();
     } else if (options.isEmpty() && !once && !stop) {
-      list();
+      FollowTimerTable.print(printout);
     } else {
       throw CommandFailure.usage("NAME: name the image, such as web");
     }
@@ -118,8 +116,22 @@ public final class ImageFollowCommand extends ClientCommand {
     } else if (stop) {
       stop(client, toStop(client));
     } else {
-      follow(client, toFollow(client));
+      try {
+        follow(client, toFollow(client));
+      } catch (IOException | CommandFailure e) {
+        // Nobody reads a timer's output, and only a pass that has begun reports its own failure.
+        if (isByTimer() && !hasPassBegun) {
+          for (Saved timer : withTimer().stream().toList()) {
+            ImageFollowUpdater.reportRefusal(timer, e, client, notes());
+          }
+        }
+        throw e;
+      }
     }
+  }
+
+  private boolean isByTimer() {
+    return environment().containsKey(SystemdFollowTimers.BY_TIMER);
   }
 
   /** Returns the options, merged into the saved settings of the matching systemd timer, if any. */
@@ -201,6 +213,7 @@ public final class ImageFollowCommand extends ClientCommand {
       installWithoutPass(client, entry, programs);
       return;
     }
+    hasPassBegun = true;
     HostReport report;
     try (FileChannel unusedLock = cache.lock()) {
       report =
@@ -209,7 +222,7 @@ public final class ImageFollowCommand extends ClientCommand {
                   platform,
                   region,
                   new RollbackGuard(paths().decisions(entry), entry, acceptsOlder, notes()),
-                  Host.local(entry, environment().containsKey(SystemdFollowTimers.BY_TIMER)),
+                  Host.local(entry, isByTimer()),
                   notes())
               .run();
     }
@@ -359,27 +372,6 @@ public final class ImageFollowCommand extends ClientCommand {
         warn(program().appendRemedy(problem, Optional.of(gone.remedy("to forget it later"))));
       }
     }
-  }
-
-  private void list() throws IOException {
-    List<Object> json = new ArrayList<>();
-    List<List<String>> rows = new ArrayList<>();
-    for (Saved saved : SystemdFollowTimers.all()) {
-      ImageFollowConfig entry = saved.entry();
-      Optional<LastFollowResult> last = LastFollowResult.read(Path.of(saved.directory()));
-      json.add(ApiJson.merged(entry, Map.of("lastPass", last)));
-      rows.add(
-          List.of(
-              entry.name(),
-              entry.destination(),
-              entry.region().value(),
-              entry.image()
-                  + last.flatMap(it -> it.report().version()).map(n -> ":" + n).orElse(""),
-              last.map(it -> QuantityFormat.age(it.at(), Instant.now())).orElse("never"),
-              last.map(it -> it.report().error().orElse("ok")).orElse("-")));
-    }
-    printout.result(Map.of("entries", json));
-    printout.table(List.of("NAME", "INTO", "REGION", "IMAGE", "LAST PASS", "RESULT"), rows);
   }
 
   private FollowPaths paths() {

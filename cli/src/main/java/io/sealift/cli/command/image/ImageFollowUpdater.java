@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HostName;
 import io.sealift.client.follow.ImageFollowConfig;
@@ -23,6 +24,7 @@ import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.view.SiteImage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -73,6 +75,27 @@ public record ImageFollowUpdater(
 
   static String thisHost() throws IOException {
     return HostName.read().orElse("unknown");
+  }
+
+  /**
+   * Saves and reports the failure of a timer's run that ended before its pass, for example because
+   * its hook or its trust file was refused. The host keeps the version that it has.
+   */
+  static void reportRefusal(
+      SystemdFollowTimers.Saved timer, Exception failure, ApiClient client, UserMessages notes)
+      throws IOException, InterruptedException {
+    Path directory = Path.of(timer.directory());
+    Optional<LastFollowResult> last = LastFollowResult.read(directory);
+    Host host = Host.local(timer.entry(), true);
+    HostReport report =
+        host.report(
+            timer.entry(),
+            last.flatMap(pass -> pass.report().version()),
+            Optional.of(TextSanitizer.of(CommandErrorHandler.message(failure))));
+    Instant now = host.clock().instant();
+    // This counts no failure, so the first run after the repair does not wait for a backoff.
+    LastFollowResult.after(last, report, now, Optional.empty(), false, true)
+        .saveAndReport(directory, sent -> FollowedImageDownloader.send(client, sent), now, notes);
   }
 
   /**
