@@ -125,6 +125,19 @@ record HeadOfficeRoute(
     return new LocalAddresses(path.ownAddress(), "127.0.0.1");
   }
 
+  /** Says whether the site needs further ports of the head office, after {@link #configure}. */
+  String ports(SiteApi.AuthorityJson cluster) throws IOException {
+    String kafka = agent.get(SettingsFile.KAFKA);
+    if (!agent.get(URL).isEmpty() && kafka.startsWith("localhost:")) {
+      return "It needs no other port there.";
+    }
+    String advice =
+        cluster.tunnel().isEmpty()
+            ? " For one port, upgrade the head office, and repeat this."
+            : "";
+    return "It also needs Kafka at %s.%s".formatted(kafka, advice);
+  }
+
   private ProxySettings proxies() {
     return new ProxySettings(environment);
   }

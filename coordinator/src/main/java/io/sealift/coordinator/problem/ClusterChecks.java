@@ -5,9 +5,9 @@ import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.progress.LinkProbeResults;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.progress.SiteContacts;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.security.tls.CertificateExpiry;
@@ -96,9 +97,9 @@ final class ClusterChecks {
         + (error.isNegative() ? " behind" : " ahead of");
   }
 
-  static void headOfficeLink(
-      ClusterState state, SiteContacts contacts, List<ProblemFinding> found) {
-    contacts
+  static void headOfficeLink(ClusterState state, LiveAgents agents, List<ProblemFinding> found) {
+    agents
+        .contacts()
         .cutOffSince()
         .ifPresent(
             since ->
@@ -107,19 +108,37 @@ final class ClusterChecks {
                             ProblemCode.HEAD_OFFICE_CUT_OFF,
                             CLUSTER,
                             "The head office is cut off from its sites")
-                        .detail(whySilent(state) + " Hosts still read at their sites.")
+                        .detail(
+                            whySilent(state, agents.links()) + " Hosts still read at their sites.")
                         .since(since)
                         .causedBy(ProblemFinding::cutsOffAll)
                         .shownTo(caller -> true)));
   }
 
-  private static String whySilent(ClusterState state) {
+  private static String whySilent(ClusterState state, LinkProbeResults links) {
     boolean areSuspended =
         state.regions().stream()
             .anyMatch(region -> SuspendedRight.SuspendedRegion.isSet(state, region));
     return areSuspended
         ? "They get access again when an administrator confirms the restore."
-        : "They fell silent together, so check the head office's link, and its firewall.";
+        : "They fell silent together, so check the head office's link, and its firewall."
+            + directPorts(
+                links,
+                state.regions().stream()
+                    .filter(region -> RegionStore.of(state, region).isPresent())
+                    .toList());
+  }
+
+  /**
+   * Returns advice for the regions that do not use the head office's one port, with a leading
+   * space. Empty if there is none, or if the cluster has no tunnels at all.
+   */
+  static String directPorts(LinkProbeResults links, List<RegionId> regions) {
+    List<RegionId> direct = regions.stream().filter(region -> !links.hasTunnel(region)).toList();
+    return direct.isEmpty() || !links.hasAnyTunnel()
+        ? ""
+        : " Kafka's own port must be open for %s, until you upgrade Sealift and repeat 'sealift join URL' there."
+            .formatted(ShortList.of(direct));
   }
 
   static void restore(ClusterState state, List<ProblemFinding> found) {

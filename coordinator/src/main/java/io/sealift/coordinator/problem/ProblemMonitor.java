@@ -103,7 +103,7 @@ public final class ProblemMonitor implements AutoCloseable {
     view.visit(
         state -> {
           regions.agents().contacts().update(state, now);
-          ClusterChecks.headOfficeLink(state, regions.agents().contacts(), found);
+          ClusterChecks.headOfficeLink(state, regions.agents(), found);
           List<RegionJson> all = regions.withoutTargets(state, now);
           all.forEach(
               region ->

@@ -58,7 +58,7 @@ record RegionChecks(
     if (region.agents() == 0) {
       agents
           .needsUpgrade(region.region(), now)
-          .ifPresentOrElse(this::tooNew, () -> noAgent(agents.contacts(), now));
+          .ifPresentOrElse(this::tooNew, () -> noAgent(agents, now));
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     region.sendLimit().ifPresent(this::sendLimit);
@@ -171,7 +171,7 @@ record RegionChecks(
         .detail("The reason: %s. Its hosts still read, but copies wait.".formatted(reason));
   }
 
-  private void noAgent(SiteContacts contacts, Instant now) {
+  private void noAgent(LiveAgents agents, Instant now) {
     RegionId id = region.region();
     // The first agent registers the region's store, so without a store no agent has run yet.
     if (RegionStore.of(state, id).isEmpty()
@@ -181,7 +181,9 @@ record RegionChecks(
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
       return;
     }
+    SiteContacts contacts = agents.contacts();
     SiteContact contact = contacts.of(id, now);
+    String ports = isAtHeadOffice ? "" : ClusterChecks.directPorts(agents.links(), List.of(id));
     Predicate<ProblemFinding> widerOutage =
         RootCauseAnalysis.any(ProblemCode.HEAD_OFFICE_CUT_OFF)
             .or(
@@ -192,7 +194,7 @@ record RegionChecks(
     ProblemFinding finding =
         add(ProblemCode.NO_AGENT, "%s is offline")
             .tentative(contact == SiteContact.RECONNECTING || contact == SiteContact.ONLINE)
-            .detail("If only its link is down, its hosts still read.")
+            .detail("If only its link is down, its hosts still read." + ports)
             .causedBy(
                 cause ->
                     cause.cutsOff(id)
