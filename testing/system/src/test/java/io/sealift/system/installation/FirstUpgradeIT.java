@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FirstUpgradeIT {
   private static final String FIRST = "0.1.0";
   private static final String CURRENT = ProgramRelease.CURRENT.version().text();
+  private static final Path GUIDE = Path.of("../../docs/guides/upgrade.md");
   private static final String TRUST = "--trust /etc/publisher.pub";
   private static final String FOLLOW =
       """
@@ -43,6 +44,7 @@ class FirstUpgradeIT {
 
       sites.setUpWithTheFirstRelease();
       sites.upgradeDuringACopy();
+      sites.nameTheRefusedHook();
       sites.releaseAPatch();
       sites.rollBack();
       sites.useEachBranchAsThePilot();
@@ -51,6 +53,7 @@ class FirstUpgradeIT {
       sites.checkTheBackups();
       sites.openTheEncryptedDisks();
       sites.takeSouthBack();
+      sites.takeTheHeadOfficeBack();
       sites.openTheEncryptedDisks();
     }
   }
@@ -82,10 +85,14 @@ class FirstUpgradeIT {
         awaitTemplate(branch, 2);
         branch.run("sealift disk create web:2 --output vm.qcow2 " + TRUST);
       }
+      south.run(
+          "install -d -g staff -m 775 /opt/hooks; install /bin/true /opt/hooks",
+          "sealift image follow web --as hook --run /opt/hooks/true");
     }
 
     void upgradeDuringACopy() {
       office.run(
+          "cp $(sealift backup create | sed -n 's/.*last backup is //p') old.backup",
           "sealift region set south,shop --max-rate 64KiB",
           "head -c 64M /dev/urandom >/mnt/slow.raw; sealift image import /mnt/slow.raw",
           "sealift image copy slow --to south,shop --json | grep -om1 'j-[a-z0-9]*' >job");
@@ -108,6 +115,18 @@ class FirstUpgradeIT {
       assertThat(office.run("sealift region list"))
           .containsPattern("(?m)^shop .* " + FIRST)
           .containsPattern("(?m)^south .* " + CURRENT);
+    }
+
+    /** Release 0.1.0 has accepted this hook, although a group can replace it. */
+    void nameTheRefusedHook() {
+      String cause = "a group can write to /opt/hooks";
+      south.fail("systemctl start sealift-follow@hook-run");
+
+      assertThat(south.fail("sealift doctor").replaceAll("\\s+", " ")).contains(cause);
+      assertThat(office.run("sealift image list web").replaceAll("\\s+", " ")).contains(cause);
+
+      south.run("chmod g-w /opt/hooks", "systemctl start sealift-follow@hook-run");
+      south.run("sealift image follow web --as hook --stop");
     }
 
     void releaseAPatch() {
@@ -146,7 +165,7 @@ class FirstUpgradeIT {
     }
 
     void moveSouthToTheOnePort() {
-      south.run("sealift join https://north.example:8080");
+      assertThat(south.run("sealift join https://north.example:8080")).contains("no other port");
 
       sendFrom(south);
 
@@ -160,6 +179,10 @@ class FirstUpgradeIT {
 
       sendFrom(shop);
       awaitStatus("upgrade Sealift at shop, and repeat 'sealift join URL' there");
+
+      shop.run("systemctl stop sealift-region-agent");
+      awaitStatus("Kafka's own port must be open for shop");
+      shop.run("systemctl start sealift-region-agent");
     }
 
     void checkTheBackups() {
@@ -200,6 +223,22 @@ class FirstUpgradeIT {
       assertThat(publish(6)).contains("web:6 is released");
       branches().forEach(branch -> awaitTemplate(branch, 6));
       assertThat(office.run("sealift region list")).containsPattern("(?m)^south .* " + FIRST);
+    }
+
+    void takeTheHeadOfficeBack() throws IOException {
+      office.run("apt install --allow-downgrades /mnt/old.deb </dev/null");
+
+      for (PageCommands.Block block : PageCommands.blocks(GUIDE)) {
+        if (block.section().equals("Go back") && block.isSession()) {
+          office.run(
+              block.commands().stream()
+                  .map(line -> line.replace("confirm-restore", "confirm-restore --yes"))
+                  .toList());
+        }
+      }
+
+      await().untilAsserted(() -> office.run("sealift image export web:2 -r north -o back.raw"));
+      office.run("cmp back.raw /mnt/web-2.raw");
     }
 
     /** Changes a few pages of the version before, and returns the output of the signed import. */
