@@ -49,7 +49,7 @@ public @interface OnSharedCluster {
           context.getStore(
               ExtensionContext.StoreScope.LAUNCHER_SESSION, ExtensionContext.Namespace.GLOBAL);
       String account = context.getRequiredTestClass().getSimpleName().toLowerCase(Locale.ROOT);
-      return store.getOrComputeIfAbsent(Started.class).withAccount(account);
+      return store.computeIfAbsent(Started.class).withAccount(account);
     }
 
     /** JUnit creates this through its constructor, and closes it after the last class. */

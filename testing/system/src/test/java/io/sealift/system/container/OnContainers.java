@@ -49,7 +49,7 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
       return context
           .getRoot()
           .getStore(NAMESPACE)
-          .getOrComputeIfAbsent(
+          .computeIfAbsent(
               ComposeCluster.class, type -> ComposeCluster.open(), ComposeCluster.class);
     }
 
