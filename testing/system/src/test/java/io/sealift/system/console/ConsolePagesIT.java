@@ -2,6 +2,7 @@ package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -77,9 +78,7 @@ class ConsolePagesIT {
   }
 
   private static BoundingBox box(Locator element) {
-    BoundingBox box = element.boundingBox();
-    assertThat(box).as(element.toString()).isNotNull();
-    return box;
+    return requireNonNull(element.boundingBox(), element.toString());
   }
 
   private static double bottom(Locator element) {
@@ -397,7 +396,8 @@ class ConsolePagesIT {
     user.examine("restore-confirm");
     user.confirm();
 
-    user.page().waitForCondition(() -> user.page().evaluate("sent.length").equals(2));
+    user.page()
+        .waitForCondition(() -> Boolean.TRUE.equals(user.page().evaluate("sent.length === 2")));
     List<String> except = List.of("m-1:contractor");
     assertThat(user.page().evaluate("sent"))
         .as("the sites are admitted before the keys")

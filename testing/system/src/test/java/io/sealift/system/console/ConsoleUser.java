@@ -52,7 +52,7 @@ final class ConsoleUser {
     page.onPageError(complaints::add);
     page.onRequestFailed(
         request -> {
-          if (request.failure().contains("ERR_NETWORK_CHANGED")) {
+          if (String.valueOf(request.failure()).contains("ERR_NETWORK_CHANGED")) {
             networkChanged = true;
           }
         });
@@ -202,7 +202,7 @@ final class ConsoleUser {
 
   // AxeBuilder would load axe for each check, and describe and return every element that passes.
   private void assertAccessible(Map<String, ?> options) {
-    if (page.evaluate("typeof axe").equals("undefined")) {
+    if ("undefined".equals(page.evaluate("typeof axe"))) {
       page.evaluate(AxeBuilder.getAxeScript() + "\n;null");
     }
     assertThat(page.evaluate(VIOLATIONS, options)).as(page.url()).isEqualTo(List.of());

@@ -66,7 +66,7 @@ class ImportConsoleIT {
     assertThat(user.page().locator("dialog")).containsText("--region south");
     user.examine("import");
     user.page().locator("dialog .commands button").click();
-    String command = (String) user.page().evaluate("navigator.clipboard.readText()");
+    String command = String.valueOf(user.page().evaluate("navigator.clipboard.readText()"));
 
     new Workplace(work, cluster.client().environment())
         .run(List.of(command.replace("disk.qcow2", "shop.raw")));

@@ -3,6 +3,7 @@ package io.sealift.system.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.sealift.system.harness.JvmCluster.NORTH;
 import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -73,7 +74,7 @@ class OperatorsConsoleIT {
     assertThat(row).containsText("Enabled");
     assertThat(row.locator(".name")).hasText("prod");
     assertThat(user.page().evaluate("window.hacked === undefined")).isEqualTo(true);
-    String keyId = row.getAttribute("data-id");
+    String keyId = requireNonNull(row.getAttribute("data-id"));
     user.act(user.row(keyId), "Disable");
     user.confirm();
 
@@ -225,7 +226,7 @@ class OperatorsConsoleIT {
     assertThat(user.button("Import disk")).isVisible();
     user.examine("images-empty");
 
-    String command = user.page().locator(".empty pre").textContent();
+    String command = requireNonNull(user.page().locator(".empty pre").textContent());
     assertThat(command).isEqualTo("sealift image import disk.qcow2 --region " + NORTH);
     Map<String, String> environment =
         Map.of(

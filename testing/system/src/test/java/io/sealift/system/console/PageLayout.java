@@ -1,5 +1,7 @@
 package io.sealift.system.console;
 
+import static java.util.Objects.requireNonNull;
+
 import com.microsoft.playwright.Page;
 import java.util.List;
 
@@ -52,6 +54,7 @@ final class PageLayout {
 
   /** One line for each problem of what is seen now. */
   static List<String> problems(Page page) {
-    return ((List<?>) page.evaluate(PROBLEMS)).stream().map(String::valueOf).toList();
+    return ((List<?>) requireNonNull(page.evaluate(PROBLEMS)))
+        .stream().map(String::valueOf).toList();
   }
 }
