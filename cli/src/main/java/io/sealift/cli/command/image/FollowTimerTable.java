@@ -19,7 +19,8 @@ import java.util.Optional;
 final class FollowTimerTable {
   private FollowTimerTable() {}
 
-  static void print(CommandOutput printout) throws IOException {
+  /** Prints the table, and returns the same entries for {@code --json}. */
+  static List<Object> print(CommandOutput printout) throws IOException {
     List<Object> json = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
     for (Saved saved : SystemdFollowTimers.all()) {
@@ -36,7 +37,7 @@ final class FollowTimerTable {
               last.map(it -> QuantityFormat.age(it.at(), Instant.now())).orElse("never"),
               last.map(it -> it.report().error().orElse("ok")).orElse("-")));
     }
-    printout.result(Map.of("entries", json));
     printout.table(List.of("NAME", "INTO", "REGION", "IMAGE", "LAST PASS", "RESULT"), rows);
+    return json;
   }
 }

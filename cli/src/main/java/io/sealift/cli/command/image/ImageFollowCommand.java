@@ -98,7 +98,7 @@ public final class ImageFollowCommand extends ClientCommand {
     if (!image.isEmpty()) {
       super.run();
     } else if (options.isEmpty() && !once && !stop) {
-      FollowTimerTable.print(printout);
+      printout.result(Map.of("entries", FollowTimerTable.print(printout)));
     } else {
       throw CommandFailure.usage("NAME: name the image, such as web");
     }
