@@ -133,7 +133,7 @@ java_options() {
 # services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
 # they need. The archive fits all class paths that begin with these jars.
 class_path() {
-  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna,bcprov,okhttp,okio,kotlin}-*.jar)
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna,bcprov,okhttp,okio,kotlin,commons-io}-*.jar)
   case "${1-}" in
     image | disk | job | operation | snapshot | key | status | region | agent | account | notify | resource-group | \
       context | login | version)
@@ -142,7 +142,7 @@ class_path() {
         import | digest | sign | export | follow | serve | create) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;;
       esac
       case "${2-}" in
-        import | digest | sign | follow) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;;
+        import | digest | sign | follow) jars+=("$library"/{commons-{codec,compress,lang3},xz}-*.jar) ;;
       esac ;;
     *) jars+=("$library/*") ;;
   esac
