@@ -24,7 +24,7 @@ export function Sites({ regions }) {
 const referenceOf = ({ title, version }) => (version ? `${title}:${version}` : title);
 
 /** A long name is cut off before its version. */
-const ImageLink = (image) => html`<a class="cut-first" title=${referenceOf(image)} href=${image.href}><span class="cut">${image.title}</span><span>${image.version && `:${image.version}`}</span></a>`;
+const ImageLink = (image) => html`<a class="cut-first" href=${image.href}><span class="cut" title=${referenceOf(image)}>${image.title}</span><span>${image.version && `:${image.version}`}</span></a>`;
 
 function ImageState({ copy, next, isReleased, isPilot }) {
   if (copy && copy.state !== 'AVAILABLE') return html`<${CopyState} copy=${copy} />`;
