@@ -4,10 +4,12 @@ import static io.sealift.system.installation.Machine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.release.ProgramRelease;
+import io.sealift.system.log.ExpectedErrors;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
  * The real release 0.1.0 sets up a head office and two branches behind NAT. apt then brings this
  * build to the head office and to {@code south}, while {@code shop} stays behind. {@link UpgradeIT}
  * tests apt's repository, with a stand-in for a later release.
+ *
+ * <p>Its three machines need both processors: beside other clusters, it takes twice as long.
  */
+@Tag("alone")
+@ExpectedErrors("needs a newer Sealift than 0.1.0") // Until the head office has its old journal.
 class FirstUpgradeIT {
   private static final String FIRST = "0.1.0";
   private static final String CURRENT = ProgramRelease.CURRENT.version().text();
