@@ -51,12 +51,13 @@ record HeadOfficeRoute(
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * This machine's addresses.
+   * The route that {@link #configure} has chosen.
    *
-   * @param own the address on the way to the head office
+   * @param own this machine's address on the way to the head office
    * @param ofKafkaClients the address from which Kafka's clients connect
+   * @param ports tells the user whether the site needs further ports
    */
-  record LocalAddresses(String own, String ofKafkaClients) {}
+  record Choice(String own, String ofKafkaClients, String ports) {}
 
   /**
    * Takes the proxy from {@code --set}, else from the environment, else from an earlier join. So a
@@ -89,7 +90,7 @@ record HeadOfficeRoute(
   }
 
   /** Sets the addresses of the head office and of Kafka. Fails if the agent could not use them. */
-  LocalAddresses configure(SiteApi.AuthorityJson cluster, Consumer<String> notes)
+  Choice configure(SiteApi.AuthorityJson cluster, Consumer<String> notes)
       throws IOException, CommandFailure {
     // The head office's own agent finds its coordinator without a setting.
     boolean isBranch =
@@ -108,7 +109,14 @@ record HeadOfficeRoute(
         || local.isEmpty()
         || !local.get().toString().equals(agent.get(SettingsFile.KAFKA))) {
       String own = checkDirectKafka();
-      return new LocalAddresses(own, own);
+      String advice =
+          cluster.tunnel().isEmpty()
+              ? " For one port, upgrade the head office, and repeat this."
+              : "";
+      return new Choice(
+          own,
+          own,
+          "It also needs Kafka at %s.%s".formatted(agent.get(SettingsFile.KAFKA), advice));
     }
     List<X509Certificate> authorities = Pem.certificates(server.toString(), cluster.certificates());
     requireUsable(local.get(), authorities);
@@ -122,20 +130,7 @@ record HeadOfficeRoute(
           "warning: the service does not get your SSL_CERT variables. If the proxy's certificate"
               + " needs them, add its authority with update-ca-certificates.");
     }
-    return new LocalAddresses(path.ownAddress(), "127.0.0.1");
-  }
-
-  /** Says whether the site needs further ports of the head office, after {@link #configure}. */
-  String ports(SiteApi.AuthorityJson cluster) throws IOException {
-    String kafka = agent.get(SettingsFile.KAFKA);
-    if (!agent.get(URL).isEmpty() && kafka.startsWith("localhost:")) {
-      return "It needs no other port there.";
-    }
-    String advice =
-        cluster.tunnel().isEmpty()
-            ? " For one port, upgrade the head office, and repeat this."
-            : "";
-    return "It also needs Kafka at %s.%s".formatted(kafka, advice);
+    return new Choice(path.ownAddress(), "127.0.0.1", "It needs no other port there.");
   }
 
   private ProxySettings proxies() {

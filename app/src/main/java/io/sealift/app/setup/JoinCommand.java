@@ -160,7 +160,7 @@ public final class JoinCommand extends Subcommand {
       }
     }
     printout.line("Region %s now uses the server %s.".formatted(region, server));
-    printout.line(route.ports(cluster));
+    printout.line(local.ports());
     Optional<List<String>> start =
         services.canStart()
             ? Optional.empty()

@@ -116,12 +116,13 @@ class HeadOfficeRouteTest {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
     SettingOverrides given = new SettingOverrides(set);
     given.applyTo(List.of(agent));
-    var unused =
+    var choice =
         HeadOfficeRoute.of(layout, agent, URI.create(url), given, environment)
             .configure(
                 new SiteApi.AuthorityJson(
                     Pem.of(authority.chain()), direct(), Optional.empty(), tunnel),
                 notes::add);
+    notes.add(choice.ports());
     agent.save();
     return agent;
   }
@@ -141,12 +142,23 @@ class HeadOfficeRouteTest {
     SettingsFile old = join(near(), Optional.empty(), Map.of(), Map.of());
     assertThat(old.get(SettingsFile.KAFKA)).isEqualTo(direct());
     assertThat(old.get("agent.head-office")).isEmpty();
+    assertThat(notes).last().asString().contains(direct(), "upgrade the head office");
 
     int port = FreePortFinder.any();
     SettingsFile moved = forwarding(port, Map.of());
 
     assertThat(moved.get(SettingsFile.KAFKA)).isEqualTo("localhost:" + port);
     assertThat(moved.get("agent.head-office")).isEqualTo(near());
+    assertThat(notes).endsWith("It needs no other port there.");
+  }
+
+  @Test
+  void anOwnKafkaOnLocalhostCountsAsAnotherPort() throws Exception {
+    String own = "localhost:" + kafka.getLocalPort();
+
+    var unused = forwarding(FreePortFinder.any(), Map.of(SettingsFile.KAFKA, own));
+
+    assertThat(notes).endsWith("It also needs Kafka at " + own + ".");
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.Optional;
  *     decision; absent if the site gave no answer
  * @param failures how many consecutive runs for that version have failed, or could not remove an
  *     old template
- * @param byTimer false if a user has typed the command
+ * @param byTimer false if a user has typed the command, or if the run ended before its pass
  * @param reportedAt when the head office has last got this result; absent if it has not
  */
 public record LastFollowResult(

@@ -172,6 +172,8 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
     Set<String> topics = new TreeSet<>(topics(gone));
     topics.removeAll(topics(List.of()));
     try (Admin admin = Admin.create(kafka.admin())) {
+      // The groups go first, because a broker refuses to delete one whose topic has just gone.
+      removeGroups(admin, gone);
       topics.retainAll(AdminFutures.await(admin.listTopics().names()));
       for (var answer : admin.deleteTopics(topics).topicNameValues().values()) {
         try {
@@ -181,7 +183,6 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
           LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
         }
       }
-      removeGroups(admin, gone);
       awaitBrokers(
           "topics were deleted",
           () -> Collections.disjoint(AdminFutures.await(admin.listTopics().names()), topics));

@@ -137,8 +137,13 @@ final class ClusterChecks {
     List<RegionId> direct = regions.stream().filter(region -> !links.hasTunnel(region)).toList();
     return direct.isEmpty() || !links.hasAnyTunnel()
         ? ""
-        : " Kafka's own port must be open for %s, until you upgrade Sealift and repeat 'sealift join URL' there."
-            .formatted(ShortList.of(direct));
+        : " Kafka's own port must be open for %s. %s"
+            .formatted(ShortList.of(direct), toOnePort(direct));
+  }
+
+  private static String toOnePort(List<RegionId> direct) {
+    return "To use the head office's port, upgrade Sealift at %s, and repeat 'sealift join URL' there."
+        .formatted(ShortList.of(direct));
   }
 
   static void restore(ClusterState state, List<ProblemFinding> found) {
@@ -354,11 +359,7 @@ final class ClusterChecks {
             .formatted(link.source());
     String repair =
         links.hasAnyTunnel()
-            ? "To use the head office's port, upgrade Sealift at %s, and repeat 'sealift join URL' there. Or "
-                .formatted(
-                    withoutTunnel.stream()
-                        .map(RegionId::value)
-                        .collect(Collectors.joining(" and ")))
+            ? toOnePort(withoutTunnel) + " Or "
             : "Open that port or repair the path, or ";
     return links.isOpen(link.source(), now)
         ? finding

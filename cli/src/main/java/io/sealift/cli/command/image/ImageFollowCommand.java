@@ -119,14 +119,24 @@ public final class ImageFollowCommand extends ClientCommand {
       try {
         follow(client, toFollow(client));
       } catch (IOException | CommandFailure e) {
-        // Nobody reads a timer's output, and only a pass that has begun reports its own failure.
+        // A timer's output goes only to the journal. A pass reports its own failure once it begins.
         if (isByTimer() && !hasPassBegun) {
-          for (Saved timer : withTimer().stream().toList()) {
-            ImageFollowUpdater.reportRefusal(timer, e, client, notes());
-          }
+          reportRefusal(client, e);
         }
         throw e;
       }
+    }
+  }
+
+  /** Only warns if the report fails, so that the command still ends with its first error. */
+  private void reportRefusal(ApiClient client, Exception failure) throws InterruptedException {
+    try {
+      Optional<Saved> timer = withTimer();
+      if (timer.isPresent()) {
+        ImageFollowUpdater.reportRefusal(timer.get(), failure, client, notes());
+      }
+    } catch (IOException | CommandFailure e) {
+      warn("cannot report the failure to the head office: " + e.getMessage());
     }
   }
 

@@ -93,8 +93,9 @@ public record ImageFollowUpdater(
             last.flatMap(pass -> pass.report().version()),
             Optional.of(TextSanitizer.of(CommandErrorHandler.message(failure))));
     Instant now = host.clock().instant();
-    // This counts no failure, so the first run after the repair does not wait for a backoff.
-    LastFollowResult.after(last, report, now, Optional.empty(), false, true)
+    // This counts neither as a failure nor as a timer's pass. So the first run after the repair
+    // does not wait for a backoff, and checks the platform.
+    LastFollowResult.after(last, report, now, Optional.empty(), false, false)
         .saveAndReport(directory, sent -> FollowedImageDownloader.send(client, sent), now, notes);
   }
 

@@ -385,7 +385,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
               client, name, result.version(), display, this::note, waits(), program())
           .await();
     } catch (CommandFailure e) {
-      notResumable(); // It names its own remedy, and a refused version has no copies that go on.
+      notResumable(); // The failure names its own remedy, and maybe no copy goes on.
       throw e;
     }
   }

@@ -204,7 +204,7 @@ class AccessRulesIT {
 
     String said = kafka.initKafka("--remove", "east");
 
-    assertThat(kafka.contents()).isEqualTo(before);
+    assertThat(kafka.contents()).containsExactlyInAnyOrderElementsOf(before);
     assertThat(said)
         .contains("deleted topic sealift.copy-tasks.east\n")
         .contains("deleted rule: User:agent-east may READ TOPIC sealift.directives\n")

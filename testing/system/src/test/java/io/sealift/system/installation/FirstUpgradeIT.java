@@ -156,7 +156,7 @@ class FirstUpgradeIT {
       office.run("sealift image release web:4");
       awaitTemplate(south, 4);
 
-      // The old branch has the bytes of this version, but must not use them.
+      // The old branch stores this version, but must not use it.
       office.run("sealift image replicate web --pilot south");
       publish(5);
       awaitTemplate(south, 5);
