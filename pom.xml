@@ -152,9 +152,10 @@
         </exclusions>
       </dependency>
       <dependency>
+        <!-- Version 3 needs Jackson 3. -->
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>1.5.9</version>
+        <version>2.0.8</version>
         <exclusions>
           <exclusion>
             <groupId>com.fasterxml.jackson.dataformat</groupId>

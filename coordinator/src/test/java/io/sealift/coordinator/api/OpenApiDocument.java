@@ -2,10 +2,9 @@ package io.sealift.coordinator.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.sealift.coordinator.api.rest.HealthAndOpenApiResource;
 import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
@@ -26,9 +25,9 @@ import java.util.stream.Collectors;
 final class OpenApiDocument {
   static final JsonNode ROOT = read();
   private static final String SCHEMAS = "#/components/schemas/";
-  private static final JsonSchemaFactory FACTORY =
-      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
-  private static final Map<String, JsonSchema> SCHEMAS_BY_NAME = new ConcurrentHashMap<>();
+  private static final SchemaRegistry REGISTRY =
+      SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
+  private static final Map<String, Schema> SCHEMAS_BY_NAME = new ConcurrentHashMap<>();
 
   private OpenApiDocument() {}
 
@@ -77,12 +76,12 @@ final class OpenApiDocument {
       return Set.of();
     }
     return schema(schema.path("$ref").asText().substring(SCHEMAS.length())).validate(value).stream()
-        .map(ValidationMessage::getMessage)
+        .map(Object::toString)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** One of the document's schemas. */
-  static JsonSchema schema(String name) {
+  static Schema schema(String name) {
     return SCHEMAS_BY_NAME.computeIfAbsent(
         name,
         wanted -> {
@@ -98,7 +97,7 @@ final class OpenApiDocument {
           } catch (IOException e) {
             throw new AssertionError(e);
           }
-          return FACTORY.getSchema(root);
+          return REGISTRY.getSchema(root);
         });
   }
 

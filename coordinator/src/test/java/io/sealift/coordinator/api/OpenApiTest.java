@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SchemaId;
+import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.DialectId;
 import io.sealift.protocol.message.StrictJson;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class OpenApiTest {
   private static final byte[] NO_BODY = {};
   private static final String STANDARD = "/spec.openapis.org/oas/3.1/schema/2022-10-07";
-  private static final JsonSchemaFactory JSON_SCHEMA =
-      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
+  private static final SchemaRegistry JSON_SCHEMA =
+      SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
   private static final Set<String> METHODS = Set.of("get", "post", "put", "delete");
 
   private ApiFixture api;
@@ -165,7 +165,7 @@ final class OpenApiTest {
     try (InputStream file = OpenApiTest.class.getResourceAsStream(STANDARD)) {
       standard = StrictJson.mapper().readTree(file);
     }
-    JsonSchema schema = JSON_SCHEMA.getSchema(standard);
+    Schema schema = JSON_SCHEMA.getSchema(standard);
 
     assertThat(schema.validate(OpenApiDocument.ROOT)).isEmpty();
     ObjectNode wrong = OpenApiDocument.ROOT.deepCopy();
@@ -178,7 +178,7 @@ final class OpenApiTest {
 
   @Test
   void everySchemaIsOne() {
-    JsonSchema meta = JSON_SCHEMA.getSchema(SchemaLocation.of(SchemaId.V202012));
+    Schema meta = JSON_SCHEMA.getSchema(SchemaLocation.of(DialectId.DRAFT_2020_12));
     OpenApiDocument.ROOT
         .at("/components/schemas")
         .properties()
