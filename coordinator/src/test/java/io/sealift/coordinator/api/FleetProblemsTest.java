@@ -29,6 +29,7 @@ import io.sealift.model.StoreId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.SiteContact;
+import io.sealift.protocol.message.TunnelAccess;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -119,6 +120,22 @@ final class FleetProblemsTest extends ProblemsFixture {
 
     assertThat(listed(ALICE_KEY)).containsExactly(CUT_OFF, "NO_AGENT shop-1");
     assertThat(consequences(ALICE_KEY, ProblemCode.HEAD_OFFICE_CUT_OFF)).hasSize(29);
+  }
+
+  @Test
+  void kafkasPortIsNamedOnlyIfOtherSitesHaveATunnel() throws Exception {
+    silent.add(SHOP);
+    during(65);
+    assertThat(problem(ALICE_KEY, ProblemCode.NO_AGENT).path("detail").asText())
+        .doesNotContain("Kafka");
+
+    api.agents.recordRegistration(
+        TestAgents.agent("a-" + WEST, WEST, 1, 1, api.now)
+            .withTunnel(Optional.of(new TunnelAccess(false))),
+        api.now);
+
+    assertThat(problem(ALICE_KEY, ProblemCode.NO_AGENT).path("detail").asText())
+        .contains("Kafka's own port must be open for shop-1", "upgrade Sealift at shop-1");
   }
 
   @Test
