@@ -54,6 +54,7 @@ public final class SiteKnowledge {
   private final JoinedMachines machines;
   private final List<Fact> missing = new ArrayList<>();
   private final List<UsedNumber> numbers = new ArrayList<>();
+  private final List<UsedNumber> reused = new ArrayList<>();
   private final List<AcceptedKey> keys = new ArrayList<>();
   private boolean isBack = true;
   private OptionalLong unawareJournal = OptionalLong.empty();
@@ -205,17 +206,28 @@ public final class SiteKnowledge {
               image ->
                   image.version().equals(used.version())
                       && image.digest(state).isPresent()
-                      && !image.digest(state).equals(used.digest()))) {
+                      && !image.digest(state).equals(used.digest())
+                      && !hadNumberBefore(used.version(), image.digest(state)))) {
         assertThat(mayReuse(state, used))
             .withFailMessage("%s has other content than %s knows", used.version(), used.witness())
             .isTrue();
         numbers.remove(used);
+        reused.add(used);
       }
     }
     // The transaction that notices the loss may also contain earlier decisions.
     if (!isUnaware(state)) {
       unawareJournal = OptionalLong.empty();
     }
+  }
+
+  /**
+   * After an allowed reuse, two sites can store different content under one number. If the journal
+   * goes back again, it may find the older content first. That assigns no number anew.
+   */
+  private boolean hadNumberBefore(VersionId version, Optional<ImageDigest> digest) {
+    return reused.stream()
+        .anyMatch(used -> used.version().equals(version) && used.digest().equals(digest));
   }
 
   /**
