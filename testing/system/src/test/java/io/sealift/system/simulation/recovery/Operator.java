@@ -250,8 +250,11 @@ public final class Operator {
     if (branches().contains(site)) {
       machines.join(site, safe.downloadKeyRing(site.region()));
     } else {
-      disk.restore(
-          safe.open(new BackupDirectory(disk.files().backupsOfHeadOffice()).files().get(0)));
+      var backups = new BackupDirectory(disk.files().backupsOfHeadOffice()).files();
+      // A head office that was just restored may have no backup of its own yet.
+      if (!backups.isEmpty()) {
+        disk.restore(safe.open(backups.get(0)));
+      }
       site.start();
     }
     if (!cluster

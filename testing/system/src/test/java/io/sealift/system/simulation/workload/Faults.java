@@ -122,7 +122,8 @@ final class Faults implements Feature {
         () -> cluster.network().setLink(machine, Duration.ofMillis(5), 10_000_000));
   }
 
-  private boolean longAbsence() {
+  /** Cuts a branch off, and lets days pass. Returns false if the head office did not notice. */
+  boolean longAbsence() {
     SimulatedSite site = world.anyBranch();
     var unused = cutOff(site.machine());
     return simulation.runUntil(

@@ -50,6 +50,12 @@ final class Releases implements Feature {
             "publish an urgent fix",
             4,
             () -> builds.publish() && release(versions().waiting().findFirst(), true)),
+        // Separate actions hardly ever meet in this order, so the limit of the wait would go
+        // untested.
+        new Action(
+            "publish during a branch's long absence",
+            2,
+            () -> new Faults(world).longAbsence() && builds.publish()),
         new Action("force a release", 6, () -> release(versions().waiting().findFirst(), true)),
         new Action("release an old or withdrawn version", () -> release(any(), false)),
         new Action(

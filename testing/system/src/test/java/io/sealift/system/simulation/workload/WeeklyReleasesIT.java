@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Timeout;
 
 class WeeklyReleasesIT {
   @Test
-  @Timeout(value = 25, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void aYearOfReleasesReachesThirtyShops() throws Exception {
     WeeklyReleases.run(
         Integer.getInteger("sealift.simulation.shops", 30),
