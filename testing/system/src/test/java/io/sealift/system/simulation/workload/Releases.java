@@ -50,8 +50,7 @@ final class Releases implements Feature {
             "publish an urgent fix",
             4,
             () -> builds.publish() && release(versions().waiting().findFirst(), true)),
-        // Separate actions hardly ever meet in this order, so the limit of the wait would go
-        // untested.
+        // Separate actions rarely come in this order, which tests the rule's longest wait.
         new Action(
             "publish during a branch's long absence",
             2,
