@@ -172,7 +172,7 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
     Set<String> topics = new TreeSet<>(topics(gone));
     topics.removeAll(topics(List.of()));
     try (Admin admin = Admin.create(kafka.admin())) {
-      // The groups go first, because a broker refuses to delete one whose topic has just gone.
+      // Delete the groups first, because a broker can refuse that just after deleting their topics.
       removeGroups(admin, gone);
       topics.retainAll(AdminFutures.await(admin.listTopics().names()));
       for (var answer : admin.deleteTopics(topics).topicNameValues().values()) {

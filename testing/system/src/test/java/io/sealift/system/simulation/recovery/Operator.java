@@ -251,7 +251,7 @@ public final class Operator {
       machines.join(site, safe.downloadKeyRing(site.region()));
     } else {
       var backups = new BackupDirectory(disk.files().backupsOfHeadOffice()).files();
-      // A head office that was just restored may have no backup of its own yet.
+      // A head office that was just restored may not have written a backup yet.
       if (!backups.isEmpty()) {
         disk.restore(safe.open(backups.get(0)));
       }

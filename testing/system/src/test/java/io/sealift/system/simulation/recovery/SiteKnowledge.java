@@ -223,7 +223,7 @@ public final class SiteKnowledge {
 
   /**
    * After an allowed reuse, two sites can store different content under one number. If the journal
-   * goes back again, it may find the older content first. That assigns no number anew.
+   * goes back again, it may find the older content first. That is not a second reuse.
    */
   private boolean hadNumberBefore(VersionId version, Optional<ImageDigest> digest) {
     return reused.stream()
