@@ -220,6 +220,9 @@ class BucketRegionsIT {
 
     cluster.stop(Role.agent(WEST));
     cluster.buckets.remove(WEST);
+    // The transfer cache stays on the local disk, so rclone must not miss its files in the bucket.
+    Path cache = Files.createDirectories(cluster.store(WEST).resolve("spare"));
+    Files.writeString(cache.resolve("draft.unfinished"), "half a patch");
     move("s3:images/west", directory);
     cluster.start(Role.agent(WEST));
     terminal.assertExportIsSame(first, WEST, disk);
