@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import com.aliyun.tea.okhttp.ClientHelper;
 import com.aliyun.teaopenapi.models.Config;
 import com.aliyun.teaopenapi.models.GlobalParameters;
 import com.aliyuncs.DefaultAcsClient;
@@ -19,6 +20,14 @@ import java.util.Optional;
 
 /** The official clients, pointed at a cluster. */
 record EcsClients(ClusterClient user) {
+
+  /**
+   * Makes the present clients open new connections, as they must after a coordinator's restart.
+   * They share one pool in each JVM, and fail instead of retrying if a pooled connection is closed.
+   */
+  static void forgetConnections() {
+    ClientHelper.clients.clear();
+  }
 
   URI endpoint() {
     return user.settings().endpoint();

@@ -195,10 +195,11 @@ class SnapshotSdkIT {
     assertThat(ros.refusal("CreateStack", stack)).isEqualTo("StackExists");
     cluster.stop(Role.COORDINATOR);
     cluster.start(Role.COORDINATOR);
+    EcsClients.forgetConnections();
     JsonNode done =
         Awaitility.await()
             .atMost(ClusterClient.TIMEOUT)
-            // The client keeps connections to the coordinator that is gone.
+            // The older client keeps connections to the coordinator that is gone.
             .ignoreException(ClientException.class)
             .until(
                 () -> ros.callOldWay("GetStack", "StackId", stackId),
