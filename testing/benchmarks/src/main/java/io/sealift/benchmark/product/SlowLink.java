@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -112,7 +111,8 @@ public final class SlowLink implements AutoCloseable {
    */
   private Void forward(Socket from, Socket to, AtomicLong busyUntil, long outages)
       throws IOException {
-    ScheduledExecutorService line = Executors.newSingleThreadScheduledExecutor();
+    // A queue keeps the order of the chunks. Timers would not, if this thread is late to set one.
+    ExecutorService line = Executors.newSingleThreadExecutor();
     byte[] buffer = new byte[CHUNK_BYTES];
     try {
       to.setTcpNoDelay(true);
@@ -120,30 +120,36 @@ public final class SlowLink implements AutoCloseable {
           (read = from.getInputStream().read(buffer)) >= 0 && outageCount() == outages; ) {
         byte[] chunk = Arrays.copyOf(buffer, read);
         long nanos = TimeUnit.SECONDS.toNanos(read) / bytesPerSecond;
-        long left =
-            busyUntil.updateAndGet(end -> Math.max(end, System.nanoTime()) + nanos)
-                - System.nanoTime();
+        long sentAt = busyUntil.updateAndGet(end -> Math.max(end, System.nanoTime()) + nanos);
         forwarded.addAndGet(read);
-        var unused = line.schedule(() -> write(to, chunk), left + delayNanos, TimeUnit.NANOSECONDS);
+        var unused = line.submit(() -> writeAt(sentAt + delayNanos, to, chunk));
         // Like a router, the link buffers a little, so that a late thread does not leave it idle.
-        LockSupport.parkNanos(left - delayNanos);
+        waitUntil(sentAt - delayNanos);
       }
       return null;
     } finally {
-      long end = outageLeft().toNanos() + 3 * delayNanos;
-      var unused = line.schedule(() -> close(to), end, TimeUnit.NANOSECONDS);
+      long end = System.nanoTime() + outageLeft().toNanos() + 3 * delayNanos;
+      var unused = line.submit(() -> closeAt(end, to));
       line.shutdown();
     }
   }
 
-  private static Void write(Socket to, byte[] chunk) throws IOException {
+  private static Void writeAt(long nanoTime, Socket to, byte[] chunk) throws IOException {
+    waitUntil(nanoTime);
     to.getOutputStream().write(chunk);
     return null;
   }
 
-  private static Void close(Socket socket) throws IOException {
+  private static Void closeAt(long nanoTime, Socket socket) throws IOException {
+    waitUntil(nanoTime);
     socket.close();
     return null;
+  }
+
+  private static void waitUntil(long nanoTime) {
+    for (long left; (left = nanoTime - System.nanoTime()) > 0; ) {
+      LockSupport.parkNanos(left);
+    }
   }
 
   @Override

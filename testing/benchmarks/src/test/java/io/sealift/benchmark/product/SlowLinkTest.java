@@ -7,6 +7,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +48,27 @@ class SlowLinkTest {
         assertThat(server.getInputStream().readNBytes(3)).hasSize(3);
         assertThat(client.getInputStream().readNBytes(40_000)).hasSize(40_000);
         assertThat(link.forwardedBytes()).isEqualTo(40_003);
+      }
+    }
+  }
+
+  /** At this rate, a short pause of a thread is longer than a chunk. Not every run has one. */
+  @RepeatedTest(8)
+  void bytesArriveInTheirOrder() throws IOException {
+    byte[] sent = new byte[32 << 20];
+    new Random(1).nextBytes(sent);
+    try (SlowLink link = new SlowLink(200 << 20, Duration.ofMillis(50))) {
+      SlowLink.Route route = link.newRoute();
+      try (ServerSocket far = new ServerSocket(route.farPort(), 0, HOST);
+          Socket client = connect(route);
+          Socket server = far.accept()) {
+        // The link keeps what the client has not read yet, so this does not wait for it.
+        server.getOutputStream().write(sent);
+        server.shutdownOutput();
+
+        assertThat(Arrays.mismatch(client.getInputStream().readAllBytes(), sent))
+            .as("the first wrong byte")
+            .isEqualTo(-1);
       }
     }
   }
