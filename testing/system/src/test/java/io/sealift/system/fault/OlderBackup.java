@@ -55,7 +55,13 @@ record OlderBackup(Operator operator, String deleted, SavedBackup backup) implem
     operator.awaitStatus(deleted, "LOST");
     operator.insist("image", "delete", deleted);
     operator.await(
-        "all regions are compared",
-        () -> assertThat(operator.get("/v1/restore").path("regions")).isEmpty());
+        "the restore is finished, and all regions are compared",
+        () -> {
+          JsonNode restore = operator.get("/v1/restore");
+          assertThat(restore.has("restoredAt")).as("%s is unfinished", restore).isFalse();
+          assertThat(restore.path("regions"))
+              .hasSameSizeAs(FaultyCluster.REGIONS)
+              .allMatch(region -> region.path("compared").asBoolean());
+        });
   }
 }

@@ -168,7 +168,8 @@ final class User implements Runnable {
         throw new AssertionError(told);
       }
       log.note(told);
-      if (!ended.out().isBlank()) {
+      // With --json, a command that has no result prints its error as an object.
+      if (!ended.out().isBlank() && !ended.result().has("error")) {
         return ended.result();
       }
       // Without a pause, the users' processes would take the time that the cluster needs to start.
