@@ -103,10 +103,7 @@ class UserTransferTest {
     }
     List<SegmentSealed> sealed = cluster.north.reporter.published(SegmentSealed.class);
     assertThat(sealed.stream().map(SegmentSealed::receipt).distinct()).hasSize(1);
-    try (Stream<Path> files =
-        Files.list(cluster.north.directory.resolve("store/snapshots/s-import"))) {
-      assertThat(files).hasSize(1);
-    }
+    assertThat(segmentFiles()).hasSize(1);
   }
 
   @Test
@@ -116,6 +113,45 @@ class UserTransferTest {
         upload(ticket(), 0, blocks(1)),
         409,
         "segment 0 was uploaded before with other bytes; cancel the import and start it again");
+  }
+
+  /** A backup can be older than an import's data key. The restored import then gets another one. */
+  @Test
+  void anUploadReplacesAFileWithALostDataKey() throws Exception {
+    assertThat(upload(ticket(), 0, blocks(0)).statusCode()).isEqualTo(200);
+    prepared = cluster.prepare(cluster.north, KeyReference.DEFAULT, plan, List.of());
+
+    assertThatOneNewFileCompletesTheImport();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100, 1 << 20})
+  void anUploadReplacesAFileOfTheWrongLength(int length) throws Exception {
+    assertThat(upload(ticket(), 0, blocks(0)).statusCode()).isEqualTo(200);
+    Path file = segmentFiles().get(0);
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
+
+    assertThatOneNewFileCompletesTheImport();
+  }
+
+  private void assertThatOneNewFileCompletesTheImport() throws Exception {
+    Path unreadable = segmentFiles().get(0);
+    for (int i = 0; i < 3; i++) {
+      Answer answer = upload(ticket(), 0, blocks(0));
+      assertThat(answer.statusCode()).as(answer::text).isEqualTo(200);
+    }
+    assertThat(segmentFiles()).hasSize(2);
+
+    SegmentReceipt receipt = ((SegmentSealed) cluster.north.reporter.last()).receipt();
+    cluster.commit(cluster.north, plan, prepared, List.of(receipt));
+    assertThat(unreadable).doesNotExist();
+  }
+
+  private List<Path> segmentFiles() throws IOException {
+    try (Stream<Path> files =
+        Files.list(cluster.north.directory.resolve("store/snapshots/s-import"))) {
+      return files.toList();
+    }
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.EncryptingSegmentWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
+import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -154,8 +155,8 @@ public final class UploadHandler {
       // If the segment was uploaded before, compare hashes instead of writing a second file,
       // because the quota counts only one file per segment.
       List<SegmentFileName> earlier = unfinished.store().files(ticket.snapshotId(), segment);
-      SegmentReceipt receipt =
-          earlier.isEmpty() ? seal(upload, target) : compare(upload, target, earlier.get(0));
+      Optional<SegmentReceipt> stored = compare(upload, target, earlier);
+      SegmentReceipt receipt = stored.isPresent() ? stored.get() : seal(upload, target, earlier);
       context.publish(
           new SegmentSealed(
               context.head(),
@@ -183,7 +184,8 @@ public final class UploadHandler {
       ChannelSegmentSource source,
       AtomicLong received) {}
 
-  private SegmentReceipt seal(Upload upload, UnfinishedSnapshot target)
+  private SegmentReceipt seal(
+      Upload upload, UnfinishedSnapshot target, List<SegmentFileName> unreadable)
       throws HttpRefusalException, FailureException {
     BlockHashes hashes = upload.source().hashes();
     BlockSet blocks = hashes.blocks();
@@ -204,7 +206,8 @@ public final class UploadHandler {
       upload.transfer().stop().check();
       // Check again: during a slow upload, the snapshot or this segment may have been finished.
       requireUnfinished(upload.ticket());
-      if (!unfinished.store().files(upload.ticket().snapshotId(), blocks.segment()).isEmpty()) {
+      if (!unreadable.containsAll(
+          unfinished.store().files(upload.ticket().snapshotId(), blocks.segment()))) {
         throw new HttpRefusalException(
             409, "another upload of the segment was faster; send it again");
       }
@@ -224,18 +227,31 @@ public final class UploadHandler {
 
   /**
    * Handles a repeated upload, for example after a lost response, by comparing its hashes with
-   * those of the file already stored.
+   * those of the file already stored. Returns nothing if no earlier file is readable.
    */
-  private static SegmentReceipt compare(
-      Upload upload, UnfinishedSnapshot target, SegmentFileName earlier) throws FailureException {
-    SegmentHead head = target.head(earlier);
-    if (!head.hashes().isSameAs(upload.source().hashes())) {
-      throw new FailureException(
-          FailureCode.FILE_REFUSED,
-          "segment %d was uploaded before with other bytes; cancel the import and start it again"
-              .formatted(earlier.segment()));
+  private static Optional<SegmentReceipt> compare(
+      Upload upload, UnfinishedSnapshot target, List<SegmentFileName> earlier)
+      throws FailureException {
+    for (SegmentFileName name : earlier) {
+      SegmentHead head;
+      try {
+        head = target.head(name);
+      } catch (StoreException e) {
+        if (e.code() != FailureCode.SOURCE_CORRUPT) {
+          throw e;
+        }
+        // The file is damaged, or a restore has lost its data key. The commit will delete it.
+        continue;
+      }
+      if (!head.hashes().isSameAs(upload.source().hashes())) {
+        throw new FailureException(
+            FailureCode.FILE_REFUSED,
+            "segment %d was uploaded before with other bytes; cancel the import and start it again"
+                .formatted(name.segment()));
+      }
+      return Optional.of(head.receipt(name.attempt()));
     }
-    return head.receipt(earlier.attempt());
+    return Optional.empty();
   }
 
   private void receive(Upload upload, UnfinishedSnapshot target, EncryptingSegmentWriter writer)
