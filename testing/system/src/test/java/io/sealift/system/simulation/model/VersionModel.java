@@ -62,6 +62,7 @@ final class VersionModel {
   private final Map<VersionId, DiskDigest> contents = new HashMap<>();
   private final Map<ImageNameId, Integer> highest = new HashMap<>();
   private final Set<SnapshotId> known = new HashSet<>();
+  private final Set<VersionId> withdrawnBeforeRestore = new HashSet<>();
   private boolean knowsOfRestore;
   private List<NameFacts> earlier;
 
@@ -111,6 +112,7 @@ final class VersionModel {
     for (NameFacts before : previous) {
       NameFacts after = earlier.get(names.indexOf(before.id()));
       if (!after.equals(before)) {
+        rememberWithdrawals(after);
         checkLatest(state, command, before, after);
         checkImages(state, before, after);
         checkOffers(state, before, after);
@@ -125,6 +127,14 @@ final class VersionModel {
               .forEach(image -> checkRetention(state, image, now, changed, after));
         }
       }
+    }
+  }
+
+  private void rememberWithdrawals(NameFacts named) {
+    if (!knowsOfRestore) {
+      named.numbers().stream()
+          .filter(number -> named.status(number) == Status.WITHDRAWN)
+          .forEach(number -> withdrawnBeforeRestore.add(new VersionId(named.id(), number)));
     }
   }
 
@@ -181,7 +191,12 @@ final class VersionModel {
           Seen.OPTIONAL_REGION_BEHIND,
           after.covered(regions).stream().anyMatch(region -> !after.has(region, latest)));
     } else {
-      require(command.isPresent(), "latest went back by itself", before, after);
+      // A site can prove a withdrawal that the backup lacks.
+      boolean isRecovered =
+          knowsOfRestore
+              && after.status(before.latest()) == Status.WITHDRAWN
+              && withdrawnBeforeRestore.contains(new VersionId(before.id(), before.latest()));
+      require(command.isPresent() || isRecovered, "latest went back by itself", before, after);
       note(Seen.ROLLBACK, isByHand);
     }
   }
