@@ -15,6 +15,7 @@ import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
+import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.system.log.ExpectedErrors;
 import java.nio.charset.StandardCharsets;
@@ -241,9 +242,14 @@ class TopicReaderIT {
     logger.addAppender(log);
     try (TopicReader reader =
         TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, this::note)) {
-      Awaitility.await().atMost(TIMEOUT).until(() -> pauses(log).size() >= 3);
+      // Jitter can make a pause shorter than the one before. Only the third or a later one can
+      // exceed this limit.
+      long limit = Backoff.CONNECTION.after(3).toMillis();
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> pauses(log).stream().anyMatch(pause -> pause > limit));
 
-      assertThat(pauses(log).subList(0, 3)).isSorted().doesNotHaveDuplicates();
+      assertThat(pauses(log).subList(0, 2)).allMatch(pause -> pause < limit);
       assertThat(health.problem())
           .hasValueSatisfying(said -> assertThat(said).startsWith("reading sealift.directives: "));
       assertThat(reader.failure()).isEmpty();
