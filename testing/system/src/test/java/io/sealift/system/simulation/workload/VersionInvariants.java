@@ -122,16 +122,23 @@ final class VersionInvariants implements Feature {
   }
 
   private void checkWithdrawals() {
+    // One transaction can withdraw and delete a version. If a restore brings the version back, a
+    // site proves that withdrawal.
+    before.rows().keySet().stream()
+        .filter(number -> after.row(number).isEmpty() && isAskedToWithdraw(number))
+        .forEach(withdrawn::add);
     for (Row row : after.rows().values()) {
       if (row.status() == Status.WITHDRAWN && withdrawn.add(row.number())) {
         // An image that returns after its number was used again gets a new number, and is
         // withdrawn.
         boolean isRenumbered = wasRestored && before.row(row.number()).isEmpty();
-        require(
-            isRenumbered || isAsked("rollback", row.number()) || isAsked("withdraw", row.number()),
-            "only a user withdraws a version");
+        require(isRenumbered || isAskedToWithdraw(row.number()), "only a user withdraws a version");
       }
     }
+  }
+
+  private boolean isAskedToWithdraw(int number) {
+    return isAsked("rollback", number) || isAsked("withdraw", number);
   }
 
   private void checkChange() {
