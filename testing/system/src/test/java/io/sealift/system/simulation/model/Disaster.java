@@ -101,6 +101,11 @@ final class Disaster {
         .forEach(this::requireKept);
   }
 
+  /** Whether a task from before the restore may still delete this snapshot. */
+  boolean isDoomed(SnapshotId snapshot) {
+    return doomed.contains(snapshot);
+  }
+
   /** The targets that were open in the backup and available before the restore. */
   int openTargetsThatSucceeded() {
     return openTargetsThatSucceeded;

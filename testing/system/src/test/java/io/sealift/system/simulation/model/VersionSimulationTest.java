@@ -8,8 +8,10 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -36,8 +38,10 @@ class VersionSimulationTest {
 
   static Set<VersionModel.Seen> run(CheckedCluster cluster, long seed) {
     VersionModel model = new VersionModel(cluster, VersionUsers.NAMES);
+    Optional<Disaster> disaster =
+        seed % 2 == 0 ? Optional.empty() : Optional.of(new Disaster(cluster));
     Supplier<List<String>> work =
-        seed % 2 == 0 ? cluster.model::unfinished : new Disaster(cluster)::unfinished;
+        () -> disaster.map(Disaster::unfinished).orElseGet(cluster.model::unfinished);
     VersionUsers unused = new VersionUsers(cluster);
     if (seed % 17 == 0) {
       cluster.checkIncrementalState();
@@ -48,20 +52,22 @@ class VersionSimulationTest {
     if (!cluster.model.isRestored()) {
       cluster.model.requireWhole();
     }
-    requireExactStores(cluster, model);
+    requireExactStores(cluster, model, disk -> disaster.stream().anyMatch(it -> it.isDoomed(disk)));
     return model.seen;
   }
 
   /** Users may delete an image and keep its snapshots. */
-  private static void requireExactStores(CheckedCluster cluster, VersionModel model) {
+  private static void requireExactStores(
+      CheckedCluster cluster, VersionModel model, Predicate<SnapshotId> isDoomed) {
     ClusterState view = cluster.model.view;
     Map<SnapshotId, VersionId> wanted = new TreeMap<>();
     VersionUsers.NAMES.stream()
         .flatMap(id -> NameFacts.of(view, id).images().stream())
         .filter(image -> image.status() == ImageStatus.AVAILABLE)
         .forEach(image -> image.snapshots().forEach(disk -> wanted.put(disk, image.version())));
-    wanted.keySet().forEach(cluster.model.audit::requireWhole);
     Map<SnapshotId, VersionId> stored = model.inStores();
+    wanted.keySet().removeIf(disk -> isDoomed.test(disk) && !stored.containsKey(disk));
+    wanted.keySet().forEach(cluster.model.audit::requireWhole);
     stored
         .keySet()
         .removeIf(

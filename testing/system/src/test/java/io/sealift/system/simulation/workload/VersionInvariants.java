@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.HostReportApi.HostReport;
@@ -52,6 +53,8 @@ final class VersionInvariants implements Feature {
   private boolean wasRestored;
   private final Map<RegionId, Optional<RegionStore>> stores = new HashMap<>();
   private final Set<RegionId> withNewStore = new HashSet<>();
+  private final Set<RegionId> uncompared = new HashSet<>();
+  private final Set<RegionId> justCompared = new HashSet<>();
 
   VersionInvariants(World world, Requests requests) {
     this.world = world;
@@ -90,6 +93,7 @@ final class VersionInvariants implements Feature {
 
   private void recordStores() {
     withNewStore.clear();
+    justCompared.clear();
     for (RegionId region : world.state().regions()) {
       Optional<RegionStore> store =
           world
@@ -98,6 +102,11 @@ final class VersionInvariants implements Feature {
               .map(RegionStore::present);
       if (!store.equals(stores.put(region, store))) {
         withNewStore.add(region);
+      }
+      if (Restore.awaitsComparison(world.state(), region)) {
+        uncompared.add(region);
+      } else if (uncompared.remove(region)) {
+        justCompared.add(region);
       }
     }
   }
@@ -235,9 +244,11 @@ final class VersionInvariants implements Feature {
       require(
           eitherRule(rule -> newer.size() >= rule.keep().orElse(Integer.MAX_VALUE)),
           kept + "as one of the newest releases");
-      // Accepting a new store makes the old images lost, so they are of no use to the region.
+      // Accepting a new store makes the old images lost, so they are of no use to the region. The
+      // comparison after a restore does the same with images whose files are gone.
       require(
           withNewStore.contains(region)
+              || justCompared.contains(region)
               || newer.stream().anyMatch(other -> other.stored().contains(region)),
           kept + "as the region's newest release");
     }
