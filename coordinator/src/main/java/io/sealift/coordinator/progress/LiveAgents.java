@@ -33,7 +33,13 @@ public final class LiveAgents extends AgentRegistry {
    */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
-  private record Claim(IdClaimed message, Instant at, boolean isGranted) {
+  /**
+   * A machine's newest request for an agent id.
+   *
+   * @param heartbeat the time of the id's last heartbeat before this request in the topic, or
+   *     {@link Instant#MIN} if there is none
+   */
+  private record Claim(IdClaimed message, Instant at, Instant heartbeat, boolean isGranted) {
     boolean isRecent(Instant now) {
       return Duration.between(at, now).abs().compareTo(AgentMessage.SILENCE) <= 0;
     }
@@ -89,9 +95,10 @@ public final class LiveAgents extends AgentRegistry {
   public synchronized Optional<ClaimAnswered> answer(IdClaimed claim, Instant at) {
     Map<String, Claim> known = claims.computeIfAbsent(claim.region(), any -> new HashMap<>());
     known.values().removeIf(other -> !other.isRecent(at));
-    Claim last = known.getOrDefault(claim.machine(), new Claim(claim, at, false));
-    known.remove(claim.machine());
     QualifiedAgentId name = new QualifiedAgentId(claim.region(), claim.agentId());
+    Instant heartbeat = find(name).map(LastRegistration::at).orElse(Instant.MIN);
+    Claim last = known.getOrDefault(claim.machine(), new Claim(claim, at, heartbeat, false));
+    known.remove(claim.machine());
     boolean isTaken =
         isAlive(name, at)
             || known.values().stream()
@@ -101,13 +108,14 @@ public final class LiveAgents extends AgentRegistry {
     // the original machine has the newer store, and might only be disconnected.
     boolean isGranted = !isTaken && claim.heldAt().isEmpty();
     if (known.size() < MOST_OF_REGION) {
-      known.put(claim.machine(), new Claim(claim, at, isGranted));
+      known.put(claim.machine(), new Claim(claim, at, heartbeat, isGranted));
     }
     // Refuse only if the id's holder has sent a heartbeat since this machine's previous request,
-    // because a killed agent still looks alive for some seconds.
+    // because a killed agent still looks alive for some seconds. The request's own time cannot show
+    // this, because the clock may have gone back since the holder's last heartbeat.
     Optional<Endpoint> heldAt =
         find(name)
-            .filter(heard -> isTaken && heard.at().isAfter(last.at))
+            .filter(heard -> isTaken && heard.at().isAfter(last.heartbeat))
             .map(heard -> heard.agent().ownEndpoint().orElse(heard.agent().controlEndpoint()));
     if (!isGranted && heldAt.isEmpty()) {
       return Optional.empty();

@@ -66,6 +66,21 @@ class IdClaimsTest {
     assertThat(claim("moved", NEW)).contains(grant("moved"));
   }
 
+  /**
+   * A heartbeat from a clock that was ahead is dated when the coordinator reads it. That can be
+   * later than the claims that follow it in the topic.
+   */
+  @Test
+  void aRebootThatSetsTheClockBackMakesNoClone() {
+    register();
+    now = now.minusSeconds(5);
+    for (int second = 1; second <= 13; second++) {
+      assertThat(claim("next-boot", NEW)).isEmpty();
+    }
+
+    assertThat(claim("next-boot", NEW)).contains(grant("next-boot"));
+  }
+
   @Test
   void aMachineIsRefusedWhenTheAgentRegistersBetweenItsClaims() {
     register();

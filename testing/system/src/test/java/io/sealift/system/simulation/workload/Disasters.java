@@ -78,6 +78,8 @@ final class Disasters implements Feature {
     if (!attempt("the machine of %s dies".formatted(site), () -> operator.replaceBranch(site))) {
       // Only a fault may keep an operator from replacing a machine.
       world.endFaults();
+      // After a wrong clock, the documentation says to wait a minute.
+      cluster.run(Duration.ofMinutes(1));
       operator.replaceBranch(site);
     }
     return true;
