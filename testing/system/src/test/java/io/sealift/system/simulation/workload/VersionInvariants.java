@@ -245,7 +245,7 @@ final class VersionInvariants implements Feature {
           eitherRule(rule -> newer.size() >= rule.keep().orElse(Integer.MAX_VALUE)),
           kept + "as one of the newest releases");
       // Accepting a new store makes the old images lost, so they are of no use to the region. The
-      // comparison after a restore does the same with images whose files are gone.
+      // comparison after a restore also marks an image as lost if its files are gone.
       require(
           withNewStore.contains(region)
               || justCompared.contains(region)
