@@ -1,5 +1,6 @@
 package io.sealift.system.simulation.workload;
 
+import io.sealift.agent.store.StoreLayout;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -11,6 +12,8 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.system.simulation.runtime.Simulation;
 import io.sealift.system.simulation.workload.VersionList.Row;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -50,6 +53,7 @@ final class VersionInvariants implements Feature {
   private final Set<Integer> withdrawn = new HashSet<>();
   private VersionList before = VersionList.EMPTY;
   private VersionList after = VersionList.EMPTY;
+  private List<Image> imagesBefore = List.of();
   private boolean wasRestored;
   private final Map<RegionId, Optional<RegionStore>> stores = new HashMap<>();
   private final Set<RegionId> withNewStore = new HashSet<>();
@@ -85,6 +89,7 @@ final class VersionInvariants implements Feature {
         checkChange();
       }
     }
+    imagesBefore = List.copyOf(world.state().all(Image.class, Image.KIND));
     // A restore brings back the absences of its backup.
     absentSince
         .keySet()
@@ -248,11 +253,20 @@ final class VersionInvariants implements Feature {
       // comparison after a restore also marks an image as lost if its files are gone.
       require(
           withNewStore.contains(region)
-              || justCompared.contains(region)
+              || (justCompared.contains(region) && lacksFiles(number, region))
               || newer.stream().anyMatch(other -> other.stored().contains(region)),
           kept + "as the region's newest release");
     }
     world.happened("retention deletes an image");
+  }
+
+  /** Whether the region's store lacks a disk that the version had before this transaction. */
+  private boolean lacksFiles(int number, RegionId region) {
+    Path snapshots = world.cluster().site(region).storeDirectory().resolve(StoreLayout.SNAPSHOTS);
+    return imagesBefore.stream()
+        .filter(image -> image.version().number() == number && image.region().equals(region))
+        .flatMap(image -> image.snapshots().stream())
+        .anyMatch(id -> !Files.exists(snapshots.resolve(id.value()).resolve(StoreLayout.MANIFEST)));
   }
 
   private boolean hasPassed(@Nullable Instant since, Optional<Long> seconds) {
