@@ -70,10 +70,12 @@ final class FleetScenario {
    *
    * @param worstData the most bytes that a site received, without backups, divided by the size of
    *     the change
+   * @param medianData the same for the median site
    * @param problems all that were shown at any time
    * @param status at the end of the fault
    */
-  record FaultResult(double worstData, List<String> problems, Output status, Output waited) {}
+  record FaultResult(
+      double worstData, double medianData, List<String> problems, Output status, Output waited) {}
 
   /**
    * A release under {@link #SEND_RATE}, with five slow sites and three absent ones.
@@ -303,7 +305,10 @@ final class FleetScenario {
     FaultResult result(Output status) throws IOException, InterruptedException {
       Output waited = finish(command);
       List<String> problems = recover();
-      return new FaultResult((double) data().most() / changedBytes, problems, status, waited);
+      SiteBytes data = data();
+      double worst = (double) data.most() / changedBytes;
+      double median = (double) data.median() / changedBytes;
+      return new FaultResult(worst, median, problems, status, waited);
     }
   }
 }
