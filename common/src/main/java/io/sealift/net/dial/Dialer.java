@@ -10,9 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -28,22 +26,7 @@ import javax.net.ssl.SSLSocketFactory;
  * route with {@link DialRoute#toPort}.
  */
 public record Dialer(List<DialRoute> ways) {
-  private static final int MAX_REMEMBERED = 1024;
-
-  /**
-   * The last route that worked for each server. It is tried first, so a process waits only once for
-   * a dead address.
-   */
-  private static final Map<Dialer, Winner> WINNERS = new ConcurrentHashMap<>();
-
-  /** After this time, direct routes are tried before a tunnel again, because they are cheaper. */
-  private static final Duration TUNNEL_REMEMBERED = Duration.ofMinutes(5);
-
-  private record Winner(DialRoute way, long sinceNanos) {
-    boolean isCurrent() {
-      return way.tunnel().isEmpty() || System.nanoTime() - sinceNanos < TUNNEL_REMEMBERED.toNanos();
-    }
-  }
+  private static final LastRoutes LAST_ROUTES = new LastRoutes(System::nanoTime);
 
   public Dialer {
     ways =
@@ -135,7 +118,7 @@ public record Dialer(List<DialRoute> ways) {
    * has. A tunnel is forgotten after five minutes.
    */
   public Optional<DialRoute> lastRoute() {
-    return Optional.ofNullable(WINNERS.get(this)).filter(Winner::isCurrent).map(Winner::way);
+    return LAST_ROUTES.of(this);
   }
 
   /**
@@ -158,8 +141,7 @@ public record Dialer(List<DialRoute> ways) {
    */
   public <E extends Exception> DialedConnection open(Duration reach, CancellationCheck<E> wanted)
       throws IOException, E {
-    return remember(
-        new HappyEyeballs(this, reach, InetAddress::getAllByName, socket -> socket).run(wanted));
+    return dial(reach, socket -> socket, wanted);
   }
 
   /**
@@ -187,10 +169,7 @@ public record Dialer(List<DialRoute> ways) {
   public <E extends Exception> DialedConnection openTls(
       SSLSocketFactory trust, Duration reach, Duration timeout, CancellationCheck<E> wanted)
       throws IOException, E {
-    return remember(
-        new HappyEyeballs(
-                this, reach, InetAddress::getAllByName, socket -> secure(socket, trust, timeout))
-            .run(wanted));
+    return dial(reach, socket -> secure(socket, trust, timeout), wanted);
   }
 
   private Socket secure(Socket plain, SSLSocketFactory trust, Duration timeout) throws IOException {
@@ -204,13 +183,12 @@ public record Dialer(List<DialRoute> ways) {
     return socket;
   }
 
-  private DialedConnection remember(DialedConnection winner) {
-    if (WINNERS.size() >= MAX_REMEMBERED) {
-      WINNERS.clear();
-    }
-    if (!lastRoute().equals(Optional.of(winner.way()))) {
-      WINNERS.put(this, new Winner(winner.way(), System.nanoTime()));
-    }
+  private <E extends Exception> DialedConnection dial(
+      Duration reach, HappyEyeballs.Handshake handshake, CancellationCheck<E> wanted)
+      throws IOException, E {
+    HappyEyeballs race = new HappyEyeballs(this, reach, InetAddress::getAllByName, handshake);
+    DialedConnection winner = race.run(wanted);
+    LAST_ROUTES.connected(this, race.preferred(), winner.way());
     return winner;
   }
 

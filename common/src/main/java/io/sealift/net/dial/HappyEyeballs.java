@@ -73,6 +73,11 @@ final class HappyEyeballs {
     this.last = dialer.lastRoute();
   }
 
+  /** The route that is tried first, because it worked the last time. */
+  Optional<DialRoute> preferred() {
+    return last;
+  }
+
   <E extends Exception> DialedConnection run(Dialer.CancellationCheck<E> wanted)
       throws IOException, E {
     enqueue(dialer.ways(), last.map(DialRoute::withoutAddress));

@@ -262,13 +262,8 @@ final class Fleet implements AutoCloseable {
    * @throws IOException after eight minutes
    */
   void await(String what, Condition condition) throws IOException, InterruptedException {
-    await(what, TIMEOUT, condition);
-  }
-
-  void await(String what, Duration timeout, Condition condition)
-      throws IOException, InterruptedException {
     IOException failure = null;
-    for (long end = System.nanoTime() + timeout.toNanos(); System.nanoTime() - end < 0; ) {
+    for (long end = System.nanoTime() + TIMEOUT.toNanos(); System.nanoTime() - end < 0; ) {
       try {
         seenProblems.addAll(problems());
         if (condition.holds()) {

@@ -41,12 +41,6 @@ final class FleetScenario {
   private static final Duration QUIET = Duration.ofSeconds(10);
   private static final Duration OUTAGE = Duration.ofMinutes(2);
 
-  /**
-   * A site prefers its tunnel for five minutes. If it is connecting just when these end, it prefers
-   * the tunnel for five more, so this timeout covers two periods.
-   */
-  private static final Duration TUNNELS_LEFT = Duration.ofMinutes(12);
-
   private final Fleet fleet;
   private final FleetNetwork network;
   private final Path disk;
@@ -129,7 +123,6 @@ final class FleetScenario {
     growTo(SITES);
     fleet.await(
         "direct copies to all sites",
-        TUNNELS_LEFT,
         () -> {
           finish(publish(SMALL_CHANGE_BYTES));
           return !network.bytes(Flow.DIRECT).bySite().containsValue(0L);
