@@ -161,6 +161,20 @@ public class AgentRegistry {
     admitted.put(region, at);
   }
 
+  /**
+   * Admits messages from now on for each region that was replaced or added again at a time that is
+   * still to come, because the clock has been set back since. Call it regularly. Registrations that
+   * were ignored stay ignored.
+   */
+  protected synchronized void correctAdmissions(Instant now) {
+    for (RegionId region : List.copyOf(admitted.keySet())) {
+      if (!isRemoved(region) && !admits(region, now)) {
+        regions.getOrDefault(region, new HashMap<>()).values().removeIf(heard -> !counts(heard));
+        admitted.put(region, now);
+      }
+    }
+  }
+
   public synchronized boolean isRemoved(RegionId region) {
     return Instant.MAX.equals(admitted.get(region));
   }

@@ -129,6 +129,7 @@ public final class LiveAgents extends AgentRegistry {
    * do not answer.
    */
   public List<RegionId> dueRollCalls(ClusterState state, Instant now) {
+    correctAdmissions(now);
     contacts.update(state, now);
     List<AgentTask> tasks = state.tasks().publishedSince(Instant.MIN);
     Set<RegionId> withTasks = tasks.stream().map(AgentTask::region).collect(Collectors.toSet());

@@ -3,6 +3,7 @@ package io.sealift.coordinator.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
@@ -41,6 +42,34 @@ final class LiveAgentsTest {
     assertThat(agents.aliveIn(EAST, setBack))
         .extracting(AgentRegistered::freeSlots)
         .containsExactly(1);
+  }
+
+  @Test
+  void aMachineThatWasReplacedWhileTheClockWasAheadCountsAfterTheCorrection() {
+    Instant ahead = NOW.plus(Duration.ofDays(1));
+    agents.recordRegistration(agent("old", EAST, 1), ahead.minusSeconds(60));
+    agents.replaced(EAST, ahead);
+
+    agents.dueRollCalls(new ClusterState(), NOW);
+    agents.recordRegistration(agent("new", EAST, 1), NOW.plusSeconds(1));
+
+    assertThat(agents.all())
+        .extracting(AgentRegistered::agentId)
+        .containsExactly(new AgentId("new"));
+    assertThat(agents.admits(EAST, NOW.minusSeconds(1))).isFalse();
+  }
+
+  @Test
+  void aCorrectedClockAdmitsARegionThatWasAddedAgainButNoRemovedOne() {
+    agents.removed(EAST);
+    agents.removed(WEST);
+    agents.added(EAST, NOW.plus(Duration.ofDays(1)));
+
+    agents.dueRollCalls(new ClusterState(), NOW);
+    agents.recordRegistration(agent("east-1", EAST, 1), NOW.plusSeconds(1));
+    agents.recordRegistration(agent("west-1", WEST, 1), NOW.plusSeconds(1));
+
+    assertThat(agents.all()).extracting(AgentRegistered::region).containsExactly(EAST);
   }
 
   @Test
