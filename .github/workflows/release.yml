@@ -23,7 +23,7 @@ jobs:
         system: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.system }}
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/java
@@ -53,7 +53,7 @@ jobs:
             docker build --file deploy/images/Dockerfile --target "$role" --tag "$REGISTRY/$role:${TAG#v}-$(uname -m)" .
           done
           docker save --output "images/$(uname -m).tar" "$REGISTRY"/{coordinator,region-agent}:"${TAG#v}-$(uname -m)"
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: release-${{ matrix.system }}
           path: |
@@ -70,10 +70,10 @@ jobs:
       contents: read
       attestations: read
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: release-ubuntu-*
           merge-multiple: true
@@ -102,7 +102,7 @@ jobs:
           tar --owner=0 --group=0 -cf ../signed/release/apt-repository.tar \
             pool/sealift_"${version/-/\~}"_*.deb sealift.asc dists/*/main dists/*/InRelease
           cd ../signed/release && sha256sum apt-repository.tar >SHA256SUMS-apt
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: release-repository
           path: signed
@@ -116,7 +116,7 @@ jobs:
       id-token: write
       attestations: write
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: release-*
           merge-multiple: true
@@ -135,7 +135,7 @@ jobs:
             echo "$REGISTRY/$role@$digest" >>release/IMAGES
           done
       - name: Sign the provenance of all files
-        uses: actions/attest-build-provenance@e8998f949152b193b063cb0ec769d69d929409be # v2.4.0
+        uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-path: release/*
       - name: Publish the files, and a candidate such as v0.2.0-rc1 as a prerelease
